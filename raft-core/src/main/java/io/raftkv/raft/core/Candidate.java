@@ -33,10 +33,10 @@ final class Candidate implements Role {
         return electionDeadline;
     }
 
-    /** If election timeout elapses: start new election (P Figure 2), which begins by asking whether it could be won. */
+    /** If election timeout elapses: start new election (P Figure 2). */
     @Override
     public Role onTick(Raft raft, Effects effects) {
-        return raft.now() < electionDeadline ? this : PreCandidate.start(raft, effects);
+        return raft.now() < electionDeadline ? this : raft.campaign(effects);
     }
 
     /** If votes received from majority of servers: become leader (P Figure 2). */

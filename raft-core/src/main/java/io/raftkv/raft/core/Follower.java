@@ -65,7 +65,7 @@ final class Follower implements Role {
             return this;
         }
         effects.fired(Rule.ELECTION_TIMEOUT);
-        return raft.mayStand() ? PreCandidate.start(raft, effects) : becomeFollower(raft, effects);
+        return raft.mayStand() ? raft.campaign(effects) : becomeFollower(raft, effects);
     }
 
     @Override

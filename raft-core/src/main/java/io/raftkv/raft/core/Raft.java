@@ -225,6 +225,14 @@ public final class Raft {
         return log.mayHaveVoter(self());
     }
 
+    /** Begins an election after a timeout, and returns the server's new role. */
+    Role campaign(Effects effects) {
+        return switch (config.elections()) {
+            case WITH_PRE_VOTE -> PreCandidate.start(this, effects);
+            case WITHOUT_PRE_VOTE -> Candidate.start(RequestVote.Reason.ELECTION_TIMEOUT, this, effects);
+        };
+    }
+
     /**
      * The leader wants this server to take over. It starts an election at once, without a pre-vote, if it may become
      * leader (D 3.10).

@@ -22,6 +22,7 @@ import java.time.Duration;
  * @param priority from 1 to 100. The lower it is, the longer this server waits before it starts an election, up to one
  *     {@code electionTimeout} more, so that other servers become leader if they can
  * @param readPolicy how a leader makes sure that it still leads before it serves a read (D 6.4)
+ * @param elections what this server does when its election timeout elapses
  */
 public record RaftConfig(
         long self,
@@ -31,10 +32,19 @@ public record RaftConfig(
         Windows windows,
         long retainedEntries,
         int priority,
-        ReadPolicy readPolicy) {
+        ReadPolicy readPolicy,
+        Elections elections) {
 
     /** The {@link #priority} of a server that does not wait longer than others. */
     public static final int HIGHEST_PRIORITY = 100;
+
+    /** How a server begins an election. */
+    public enum Elections {
+        /** It first asks whether it could win (D 9.6), so a server that was partitioned does not depose the leader. */
+        WITH_PRE_VOTE,
+        /** It starts a new term at once, as in P Figure 2. Just as safe, and the easier one to learn first. */
+        WITHOUT_PRE_VOTE
+    }
 
     /**
      * Limits for entries in flight and in memory, in bytes of {@link LogEntry#sizeInBytes()}.
@@ -92,6 +102,28 @@ public record RaftConfig(
         require(priority >= 1 && priority <= HIGHEST_PRIORITY, "priority", priority, "from 1 to " + HIGHEST_PRIORITY);
     }
 
+    /** Settings with pre-vote. */
+    public RaftConfig(
+            long self,
+            Configuration configuration,
+            Duration electionTimeout,
+            Duration heartbeatInterval,
+            Windows windows,
+            long retainedEntries,
+            int priority,
+            ReadPolicy readPolicy) {
+        this(
+                self,
+                configuration,
+                electionTimeout,
+                heartbeatInterval,
+                windows,
+                retainedEntries,
+                priority,
+                readPolicy,
+                Elections.WITH_PRE_VOTE);
+    }
+
     /** Values that suit a local network: 1 s election timeout, 100 ms heartbeats, 5 000 retained entries, ReadIndex. */
     public static RaftConfig of(long self, Configuration configuration) {
         return new RaftConfig(
@@ -115,7 +147,8 @@ public record RaftConfig(
                 windows,
                 retainedEntries,
                 priority,
-                readPolicy);
+                readPolicy,
+                elections);
     }
 
     /** The same with other windows. */
@@ -128,7 +161,8 @@ public record RaftConfig(
                 newWindows,
                 retainedEntries,
                 priority,
-                readPolicy);
+                readPolicy,
+                elections);
     }
 
     /** The same with another number of {@code retainedEntries}. */
@@ -141,7 +175,8 @@ public record RaftConfig(
                 windows,
                 newRetainedEntries,
                 priority,
-                readPolicy);
+                readPolicy,
+                elections);
     }
 
     /** The same with another priority. */
@@ -154,7 +189,8 @@ public record RaftConfig(
                 windows,
                 retainedEntries,
                 newPriority,
-                readPolicy);
+                readPolicy,
+                elections);
     }
 
     /** The same with another {@code readPolicy}. */
@@ -167,7 +203,22 @@ public record RaftConfig(
                 windows,
                 retainedEntries,
                 priority,
-                newReadPolicy);
+                newReadPolicy,
+                elections);
+    }
+
+    /** The same with other {@code elections}. */
+    public RaftConfig withElections(Elections newElections) {
+        return new RaftConfig(
+                self,
+                configuration,
+                electionTimeout,
+                heartbeatInterval,
+                windows,
+                retainedEntries,
+                priority,
+                readPolicy,
+                newElections);
     }
 
     private static void require(boolean holds, String field, Object value, String requirement) {

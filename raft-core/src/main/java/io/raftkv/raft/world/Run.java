@@ -40,17 +40,24 @@ public final class Run {
     private static final Duration LATENCY = Duration.ofMillis(10);
 
     private final World world;
+    private final RaftConfig.Elections elections;
     private int commands;
 
     /** Servers 1 to {@code size}, which form a cluster and have never run; {@code observer} is told about each step. */
     public Run(int size, Consumer<Step> observer) {
+        this(size, RaftConfig.Elections.WITH_PRE_VOTE, observer);
+    }
+
+    /** The same with or without pre-vote. */
+    public Run(int size, RaftConfig.Elections elections, Consumer<Step> observer) {
+        this.elections = elections;
         this.world = new World(observer);
         List<Long> ids = LongStream.rangeClosed(1, size).boxed().toList();
         ids.forEach(id -> start(id, Configuration.of(ids)));
     }
 
     private void start(long id, Configuration configuration) {
-        world.start(configOf(id, configuration));
+        world.start(configOf(id, configuration).withElections(elections));
     }
 
     /** The settings of a server in a cluster where every step can be followed. */

@@ -3,6 +3,7 @@ package io.raftkv.raft.world;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Shortens a run that breaks a guarantee: leaves out actions as long as the rest still breaks the same guarantee. What is
@@ -29,15 +30,20 @@ public final class Shortening {
     /** The moves that were possible, up to the one that broke the guarantee; an empty name if none did. */
     private record Outcome(List<Move> moves, String guarantee) {}
 
-    private final int size;
+    private final Supplier<Run> newRun;
 
-    private Shortening(int size) {
-        this.size = size;
+    private Shortening(Supplier<Run> newRun) {
+        this.newRun = newRun;
     }
 
     /** A short run of {@code size} servers that breaks the same guarantee as this one; the same if it breaks none. */
     public static List<Action> of(int size, List<Action> actions) {
-        return new Shortening(size).shorten(actions);
+        return of(() -> new Run(size, step -> {}), actions);
+    }
+
+    /** The same for the runs of {@code newRun}, which must all begin in the same state. */
+    public static List<Action> of(Supplier<Run> newRun, List<Action> actions) {
+        return new Shortening(newRun).shorten(actions);
     }
 
     private List<Action> shorten(List<Action> actions) {
@@ -66,7 +72,7 @@ public final class Shortening {
 
     private List<Move> remember(List<Action> actions) {
         var moves = new ArrayList<Move>();
-        var run = new Run(size, step -> {});
+        var run = newRun.get();
         for (Action action : actions) {
             Optional<World.Sent> message = switch (action) {
                 case Action.Deliver(long number) -> run.message(number);
@@ -86,7 +92,7 @@ public final class Shortening {
 
     private Outcome play(List<Move> moves) {
         var possible = new ArrayList<Move>();
-        var run = new Run(size, step -> {});
+        var run = newRun.get();
         for (Move move : moves) {
             Optional<Action> action = move.in(run);
             if (action.isPresent()) {
