@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.explore;
 
+import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.RaftConfig;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -41,6 +42,7 @@ final class Fingerprints {
             for (Field field : declaring.getDeclaredFields()) {
                 boolean isConstant = Modifier.isStatic(field.getModifiers())
                         || field.getType() == RaftConfig.class
+                        || field.getType() == Effects.class // of the last step, not part of the state
                         || field.getType() == RandomGenerator.class;
                 if (!isConstant) {
                     field.setAccessible(true);

@@ -130,7 +130,10 @@ final class ConsensusMistakes {
                     "a leader that hears from no majority goes on as long as its own disk works",
                     Trial.DRAWN,
                     1,
-                    ofCore("core.Leader", "Math.min(majorityHeard, diskHeard)", "Math.max(majorityHeard, diskHeard)")),
+                    ofCore(
+                            "core.CheckQuorum",
+                            "Math.min(majorityHeard, diskHeard)",
+                            "Math.max(majorityHeard, diskHeard)")),
             // A follower receives no more entries until the leader changes. The leader was restarted and reads old
             // entries from its disk for that follower, which rejects an earlier message in the meantime.
             Mutant.of(
@@ -160,8 +163,8 @@ final class ConsensusMistakes {
                     1,
                     ofCore(
                             "core.MembershipChanges",
-                            "boolean hasLivingQuorum = target.isMajority(",
-                            "boolean hasLivingQuorum = current.isMajority(")),
+                            "!isForced && !target.isMajority(",
+                            "!isForced && !current.isMajority(")),
             // A server refuses all requests until it is restarted. It has served about 16,000 linearizable reads.
             Mutant.of(
                     "reads that were answered still count as waiting",

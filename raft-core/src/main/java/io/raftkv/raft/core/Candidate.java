@@ -17,14 +17,14 @@ final class Candidate implements Role {
      * On conversion to candidate: increment currentTerm, vote for self, reset election timer, send RequestVote to all other
      * servers (P Figure 2). Its vote for itself counts when its disk has it, as any other vote does.
      */
-    static Role start(RequestVote.Reason reason, Raft raft, Effects effects) {
-        effects.fired(Rule.START_ELECTION);
-        raft.startTerm(raft.currentTerm() + 1, raft.self(), effects);
+    static Role start(RequestVote.Reason reason, Raft raft) {
+        raft.fired(Rule.START_ELECTION);
+        raft.startTerm(raft.currentTerm() + 1, raft.self());
         for (long other : raft.otherVoters()) {
-            effects.send(new RequestVote(
+            raft.send(new RequestVote(
                     raft.self(), other, raft.currentTerm(), raft.log().last(), reason));
         }
-        effects.send(new RequestVoteResponse(raft.self(), raft.self(), raft.currentTerm(), true));
+        raft.send(new RequestVoteResponse(raft.self(), raft.self(), raft.currentTerm(), true));
         return new Candidate(raft.newElectionDeadline());
     }
 
@@ -35,17 +35,17 @@ final class Candidate implements Role {
 
     /** If election timeout elapses: start new election (P Figure 2). */
     @Override
-    public Role onTick(Raft raft, Effects effects) {
-        return raft.now() < electionDeadline ? this : raft.campaign(effects);
+    public Role onTick(Raft raft) {
+        return raft.now() < electionDeadline ? this : raft.campaign();
     }
 
     /** If votes received from majority of servers: become leader (P Figure 2). */
     @Override
-    public Role onRequestVoteResponse(RequestVoteResponse response, Raft raft, Effects effects) {
+    public Role onRequestVoteResponse(RequestVoteResponse response, Raft raft) {
         if (response.voteGranted()) {
             votesGranted.add(response.from());
         }
-        return raft.configuration().isMajority(votesGranted::contains) ? Leader.start(raft, effects) : this;
+        return raft.configuration().isMajority(votesGranted::contains) ? Leader.start(raft) : this;
     }
 
     @Override

@@ -146,11 +146,11 @@ public record Configuration(
      */
     public long reachedByMajority(LongUnaryOperator value) {
         Invariants.check(!voters.isEmpty(), () -> "a configuration without voters has no majority");
-        long reached = reachedByMajority(voters, value);
-        return isJoint() ? Math.min(reached, reachedByMajority(oldVoters, value)) : reached;
+        long reached = reachedByMajorityOf(voters, value);
+        return isJoint() ? Math.min(reached, reachedByMajorityOf(oldVoters, value)) : reached;
     }
 
-    private static long reachedByMajority(List<Long> voters, LongUnaryOperator value) {
+    private static long reachedByMajorityOf(List<Long> voters, LongUnaryOperator value) {
         long[] values = new long[voters.size()];
         for (int i = 0; i < values.length; i++) {
             values[i] = value.applyAsLong(voters.get(i));

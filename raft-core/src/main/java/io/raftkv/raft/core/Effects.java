@@ -16,7 +16,7 @@ import java.util.List;
  *       loss; messages to this server itself come back as {@link Input.MessageReceived};
  *   <li>entries up to {@link #commitIndex()} are applied, in order, each of them only when this server's own write of
  *       it is finished;
- *   <li>the waiting clients are told about {@link #refusals()} and {@link #grantedReads()};
+ *   <li>the waiting clients are told about {@link #refusals()}, {@link #refusedTransfers()} and {@link #grantedReads()};
  *   <li>{@link #entriesToRead()} are read from disk after all writes so far, and come back as {@link
  *       Input.EntriesRead};
  *   <li>if {@link #snapshotWanted()}, a snapshot of the state machine is created and reported by {@link
@@ -78,11 +78,28 @@ public final class Effects {
         record ReadRefused(long readId, Refusal refusal) implements Refused {}
     }
 
+    /** A leadership transfer did not start. {@code target} is that of the {@link Input.TransferRequested}. */
+    public record RefusedTransfer(long target, Reason reason) {
+
+        /** Why it did not start. */
+        public enum Reason {
+            /** This server does not lead. */
+            NOT_LEADER,
+            /** The target is the leader itself, has no vote, or is not a member. */
+            NOT_ANOTHER_VOTER,
+            /** The target has not answered within an election timeout. */
+            TARGET_IS_SILENT,
+            /** Any voter would do, but none has answered within an election timeout. */
+            NO_VOTER_ANSWERS
+        }
+    }
+
     private final List<Message> messages = new ArrayList<>();
     private final List<Message> messagesWhenDurable = new ArrayList<>();
     private final List<Write> writes = new ArrayList<>();
     private final List<GrantedRead> grantedReads = new ArrayList<>();
     private final List<Refused> refusals = new ArrayList<>();
+    private final List<RefusedTransfer> refusedTransfers = new ArrayList<>();
     private final List<ReadEntries> entriesToRead = new ArrayList<>();
     private final List<InstallSnapshot> snapshotsToSend = new ArrayList<>();
     private boolean snapshotWanted;
@@ -117,7 +134,6 @@ public final class Effects {
         }
     }
 
-    /** Sends a message at once, or when everything written so far is durable ({@link Message#isSentWhenDurable}). */
     void send(Message message) {
         (message.isSentWhenDurable() ? messagesWhenDurable : messages).add(message);
     }
@@ -149,6 +165,10 @@ public final class Effects {
 
     void refuse(Refused refused) {
         refusals.add(refused);
+    }
+
+    void refuseTransfer(long target, RefusedTransfer.Reason reason) {
+        refusedTransfers.add(new RefusedTransfer(target, reason));
     }
 
     void read(ReadEntries request) {
@@ -185,6 +205,7 @@ public final class Effects {
                 && writes.isEmpty()
                 && grantedReads.isEmpty()
                 && refusals.isEmpty()
+                && refusedTransfers.isEmpty()
                 && entriesToRead.isEmpty()
                 && snapshotsToSend.isEmpty()
                 && rules.isEmpty()
@@ -199,6 +220,7 @@ public final class Effects {
         later.writes.forEach(this::addWrite);
         grantedReads.addAll(later.grantedReads);
         refusals.addAll(later.refusals);
+        refusedTransfers.addAll(later.refusedTransfers);
         entriesToRead.addAll(later.entriesToRead);
         snapshotsToSend.addAll(later.snapshotsToSend);
         snapshotWanted |= later.snapshotWanted;
@@ -228,6 +250,11 @@ public final class Effects {
     /** Requests of this server's own clients that were refused. */
     public List<Refused> refusals() {
         return Collections.unmodifiableList(refusals);
+    }
+
+    /** Leadership transfers that were refused. */
+    public List<RefusedTransfer> refusedTransfers() {
+        return Collections.unmodifiableList(refusedTransfers);
     }
 
     /** Entries to fetch from disk. */

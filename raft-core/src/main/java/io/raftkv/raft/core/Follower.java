@@ -1,11 +1,6 @@
 package io.raftkv.raft.core;
 
-import java.util.List;
-
-/**
- * Follows a leader or waits for one. If it hears from no leader for an election timeout, it asks the others for a
- * pre-vote (P 5.2, D 9.6).
- */
+/** Follows a leader or waits for one. If it hears from none for an election timeout, it begins an election (P 5.2). */
 final class Follower implements Role {
 
     /** The value of {@code trustUntil} for a server that has not heard from a leader. */
@@ -46,7 +41,7 @@ final class Follower implements Role {
 
     /** Keeps {@code trustUntil}: the leader's lease relies on it, even if a higher term appears meanwhile (D 6.4.1). */
     @Override
-    public Role becomeFollower(Raft raft, Effects effects) {
+    public Role becomeFollower(Raft raft) {
         return new Follower(raft, trustUntil);
     }
 
@@ -60,17 +55,17 @@ final class Follower implements Role {
      * Figure 2).
      */
     @Override
-    public Role onTick(Raft raft, Effects effects) {
+    public Role onTick(Raft raft) {
         if (raft.now() < electionDeadline) {
             return this;
         }
-        effects.fired(Rule.ELECTION_TIMEOUT);
-        return raft.mayStand() ? raft.campaign(effects) : becomeFollower(raft, effects);
+        raft.fired(Rule.ELECTION_TIMEOUT);
+        return raft.mayStand() ? raft.campaign() : becomeFollower(raft);
     }
 
     @Override
-    public Role onTimeoutNow(Raft raft, Effects effects) {
-        return raft.takeOver(effects);
+    public Role onTimeoutNow(Raft raft) {
+        return raft.takeOver();
     }
 
     /**
@@ -78,29 +73,29 @@ final class Follower implements Role {
      * term.
      */
     @Override
-    public Role onAppendEntries(AppendEntries request, Raft raft, Effects effects) {
+    public Role onAppendEntries(AppendEntries request, Raft raft) {
         hearFrom(request.from(), raft);
 
         if (!raft.log().contains(request.prevLog())) { // 2.
-            effects.fired(Rule.APPEND_ENTRIES_2);
-            effects.send(request.rejected(raft.log().lastPossiblyShared(request.prevLog())));
+            raft.fired(Rule.APPEND_ENTRIES_2);
+            raft.send(request.rejected(raft.log().lastPossiblyShared(request.prevLog())));
             return this;
         }
-        raft.log().reconcile(request.entries(), effects); // 3. and 4.
+        raft.log().reconcile(request.entries(), raft.effects()); // 3. and 4.
 
         long lastNewIndex = request.prevLog().index() + request.entries().size();
-        followCommitIndex(request.leaderCommit(), lastNewIndex, raft, effects); // 5.
+        followCommitIndex(request.leaderCommit(), lastNewIndex, raft); // 5.
 
-        effects.send(request.accepted(lastNewIndex));
+        raft.send(request.accepted(lastNewIndex));
         return this;
     }
 
     /** 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry). */
-    private static void followCommitIndex(long leaderCommit, long lastNewIndex, Raft raft, Effects effects) {
+    private static void followCommitIndex(long leaderCommit, long lastNewIndex, Raft raft) {
         long index = Math.min(leaderCommit, lastNewIndex);
         if (index > raft.log().commitIndex()) {
-            effects.fired(Rule.APPEND_ENTRIES_5);
-            raft.log().commitUpTo(index, effects);
+            raft.fired(Rule.APPEND_ENTRIES_5);
+            raft.log().commitUpTo(index, raft.effects());
         }
     }
 
@@ -111,27 +106,30 @@ final class Follower implements Role {
      * after the snapshot is durable, too (known bug snapshot-not-forced).
      */
     @Override
-    public Role onInstallSnapshot(InstallSnapshot request, Raft raft, Effects effects) {
+    public Role onInstallSnapshot(InstallSnapshot request, Raft raft) {
         hearFrom(request.from(), raft);
         LogPosition lastIncluded = request.snapshot().lastIncluded();
 
         if (lastIncluded.index() <= raft.log().commitIndex()) {
-            effects.fired(Rule.SNAPSHOT_IS_OLD);
+            raft.fired(Rule.SNAPSHOT_IS_OLD);
         } else if (raft.log().contains(lastIncluded)) {
-            effects.fired(Rule.SNAPSHOT_IN_LOG);
-            raft.log().commitUpTo(lastIncluded.index(), effects); // 6. the log stays, and its entries are applied
+            raft.fired(Rule.SNAPSHOT_IN_LOG);
+            raft.log()
+                    .commitUpTo(lastIncluded.index(), raft.effects()); // 6. the log stays, and its entries are applied
         } else {
-            effects.fired(Rule.INSTALL_SNAPSHOT);
-            raft.log().reset(request.snapshot(), effects); // 7. and 8.
+            raft.fired(Rule.INSTALL_SNAPSHOT);
+            raft.log().reset(request.snapshot(), raft.effects()); // 7. and 8.
         }
-        effects.send(request.accepted(raft.log().commitIndex()));
+        raft.send(request.accepted(raft.log().commitIndex()));
         return this;
     }
 
+    /** Notes who leads, and resets the election timer (P 5.2). */
     private void hearFrom(long sender, Raft raft) {
         Invariants.check(
                 leader == 0 || leader == sender,
                 () -> "two leaders in term " + raft.currentTerm() + ": " + leader + " and " + sender);
+        raft.fired(Rule.RESET_ELECTION_TIMER);
         leader = sender;
         trustUntil = endOfTrust(raft);
         electionDeadline = raft.newElectionDeadline();
@@ -139,49 +137,6 @@ final class Follower implements Role {
 
     private static long endOfTrust(Raft raft) {
         return raft.now() + raft.electionTimeoutNanos();
-    }
-
-    /** Forwards the proposals to the leader, in messages no larger than an AppendEntries. */
-    @Override
-    public void onProposed(List<Proposal> proposals, Raft raft, Effects effects) {
-        if (leader == 0) {
-            Role.super.onProposed(proposals, raft, effects);
-            return;
-        }
-        int begin = 0;
-        long bytes = 0;
-        for (int i = 0; i < proposals.size(); i++) {
-            bytes += proposals.get(i).sizeInBytes();
-            if (bytes > raft.config().windows().maxAppendBytes() && i > begin) {
-                forward(proposals.subList(begin, i), raft, effects);
-                begin = i;
-                bytes = proposals.get(i).sizeInBytes();
-            }
-        }
-        forward(proposals.subList(begin, proposals.size()), raft, effects);
-    }
-
-    private void forward(List<Proposal> proposals, Raft raft, Effects effects) {
-        effects.send(new ForwardedProposals(raft.self(), leader, raft.currentTerm(), List.copyOf(proposals)));
-    }
-
-    @Override
-    public void onMembershipChangeRequested(
-            long proposer, long number, MembershipChange change, Raft raft, Effects effects) {
-        if (proposer == raft.self() && leader != 0) {
-            effects.send(new ForwardedChange(raft.self(), leader, raft.currentTerm(), number, change));
-        } else {
-            Role.super.onMembershipChangeRequested(proposer, number, change, raft, effects);
-        }
-    }
-
-    @Override
-    public void onReadRequested(long readId, Raft raft, Effects effects) {
-        if (leader == 0) {
-            Role.super.onReadRequested(readId, raft, effects);
-        } else {
-            effects.send(new ForwardedRead(raft.self(), leader, raft.currentTerm(), readId));
-        }
     }
 
     @Override

@@ -16,9 +16,12 @@ final class ForwardedOnce {
 
     private final Map<NumberRun, Long> highest = new HashMap<>();
 
-    /** Returns true the first time it is called for a proposal, and false after that. */
-    boolean isNew(long proposer, long number) {
-        var run = new NumberRun(proposer, number >>> Proposal.RUN_BITS);
+    /** Returns true the first time that the proposal with this number arrives from the sender of {@code request}. */
+    boolean isNew(Message request, long number) {
+        if (request.from() == request.to()) {
+            return true; // it has not crossed the network
+        }
+        var run = new NumberRun(request.from(), number >>> Proposal.RUN_BITS);
         Long last = highest.get(run);
         if (last != null && number <= last) {
             return false;

@@ -2,7 +2,7 @@ package io.raftkv.raft.core;
 
 import java.util.List;
 
-/** Every event that a server can handle: the argument of {@link Raft#step}. */
+/** Every event that a server can handle: the arguments of {@link Raft#handle}. */
 public sealed interface Input {
 
     /** A message arrived from a peer, or from this server itself once its own writes are durable. */
@@ -80,7 +80,7 @@ public sealed interface Input {
     record MembershipChangeRequested(long number, MembershipChange change) implements Input {}
 
     /**
-     * A leadership transfer is requested (D 3.10). Only a leader acts on it.
+     * A leadership transfer is requested (D 3.10). If it is impossible, {@link Effects#refusedTransfers()} says why.
      *
      * @param target id of a voter, or 0 for the one whose log is most complete
      */

@@ -1,10 +1,9 @@
 package io.raftkv.raft.core;
 
-import java.util.List;
-
 /**
  * Accepts commands, replicates them, and decides which entries are committed (P 5.3, 5.4 and Figure 2, rules for
- * leaders).
+ * leaders). Each extension has its own class: {@link CheckQuorum}, {@link ReadRounds}, {@link MembershipChanges} and
+ * {@link LeadershipTransfer}. {@link #becomeFollower} lists all reasons to step down.
  */
 final class Leader implements Role {
 
@@ -15,24 +14,19 @@ final class Leader implements Role {
 
     private final OwnDisk disk = new OwnDisk();
     private final ForwardedOnce forwardedOnce = new ForwardedOnce();
-    private final Lease lease;
+    private final CheckQuorum quorum;
     private final ReadRounds reads;
-    private final MembershipChanges members;
+    private final MembershipChanges members = new MembershipChanges();
     private final LeadershipTransfer transfer = new LeadershipTransfer();
 
     private long heartbeatDeadline;
 
-    /** When it steps down, unless a majority of the servers and its own disk answer before. */
-    private long quorumDeadline;
-
     private Leader(Raft raft) {
         this.self = raft.self();
         this.peers = new Peers(self);
-        this.lease = new Lease(raft.config());
-        this.reads = new ReadRounds(lease);
-        this.members = new MembershipChanges(raft);
+        this.quorum = new CheckQuorum(raft);
+        this.reads = new ReadRounds(new Lease(raft.config()));
         this.heartbeatDeadline = raft.now() + raft.config().heartbeatInterval().toNanos();
-        this.quorumDeadline = raft.now() + raft.electionTimeoutNanos();
         adoptConfiguration(raft);
     }
 
@@ -41,10 +35,10 @@ final class Leader implements Role {
      * entries are committed until it has committed one from its own term. The entry is sent at once and serves as the
      * first heartbeat.
      */
-    static Role start(Raft raft, Effects effects) {
-        effects.fired(Rule.WIN_ELECTION);
+    static Role start(Raft raft) {
+        raft.fired(Rule.WIN_ELECTION);
         var leader = new Leader(raft);
-        leader.append(openingEntry(raft), raft, effects);
+        leader.append(openingEntry(raft), raft);
         return leader;
     }
 
@@ -66,7 +60,7 @@ final class Leader implements Role {
         return self;
     }
 
-    /** True: it steps down at its own {@link #quorumDeadline}, not because another server cannot hear it. */
+    /** True: {@link CheckQuorum} decides when it steps down, not a server that cannot hear it. */
     @Override
     public boolean trustsLeader(long now) {
         return true;
@@ -74,7 +68,7 @@ final class Leader implements Role {
 
     @Override
     public long deadline() {
-        return Math.min(Math.min(heartbeatDeadline, quorumDeadline), transfer.deadline());
+        return Math.min(Math.min(heartbeatDeadline, quorum.deadline()), transfer.deadline());
     }
 
     /** The latest round in which followers are asked to confirm that this server leads (D 6.4). */
@@ -83,91 +77,61 @@ final class Leader implements Role {
     }
 
     @Override
-    public Role onTick(Raft raft, Effects effects) {
-        if (raft.now() >= quorumDeadline && !checkQuorum(raft, effects)) {
-            return becomeFollower(raft, effects);
+    public Role onTick(Raft raft) {
+        if (!quorum.holds(peers, disk, raft)) {
+            return becomeFollower(raft);
         }
-        transfer.tick(raft.now(), effects);
+        transfer.tick(raft);
         if (raft.now() >= heartbeatDeadline) {
-            effects.fired(Rule.HEARTBEAT);
+            raft.fired(Rule.HEARTBEAT);
             heartbeatDeadline = raft.now() + raft.config().heartbeatInterval().toNanos();
-            if (lease.isWanted()) {
-                reads.begin(raft.now());
-            }
-            peers.all().forEach(peer -> peer.sendHeartbeat(this, raft, effects));
+            reads.renewLease(raft);
+            peers.all().forEach(peer -> peer.sendHeartbeat(this, raft));
         }
         return this;
-    }
-
-    /**
-     * Returns whether this server may continue to lead, and sets the next {@link #quorumDeadline}. A leader that does
-     * not hear from a majority for an election timeout steps down, so that clients and servers do not wait for it in
-     * vain (D 6.2; known bugs old-leader-starves-quorum, half-deaf-leader). It also steps down if its own disk is
-     * silent for that long.
-     */
-    private boolean checkQuorum(Raft raft, Effects effects) {
-        long majorityHeard = raft.configuration().reachedByMajority(server -> lastContact(server, raft));
-        long diskHeard = disk.silentSince(raft.now());
-        quorumDeadline = Math.min(majorityHeard, diskHeard) + raft.electionTimeoutNanos();
-        if (raft.now() < quorumDeadline) {
-            return true;
-        }
-        effects.fired(majorityHeard <= diskHeard ? Rule.LOSE_QUORUM : Rule.LOSE_DISK);
-        return false;
-    }
-
-    private long lastContact(long server, Raft raft) {
-        return server == self ? raft.now() : peers.get(server).lastContact();
     }
 
     // Commands.
 
     /** If command received from client: append entry to local log (P Figure 2). */
     @Override
-    public void onProposed(List<Proposal> proposals, Raft raft, Effects effects) {
-        for (Proposal proposal : proposals) {
-            appendOrRefuse(self, proposal, raft, effects);
-        }
-    }
-
-    @Override
-    public void onForwardedProposals(ForwardedProposals forwarded, Raft raft, Effects effects) {
-        for (Proposal proposal : forwarded.proposals()) {
-            if (forwardedOnce.isNew(forwarded.from(), proposal.number())) {
-                appendOrRefuse(forwarded.from(), proposal, raft, effects);
+    public void onProposals(ForwardedProposals request, Raft raft) {
+        for (Proposal proposal : request.proposals()) {
+            if (forwardedOnce.isNew(request, proposal.number())) {
+                appendOrRefuse(request.from(), proposal, raft);
             }
         }
     }
 
-    private void appendOrRefuse(long proposer, Proposal proposal, Raft raft, Effects effects) {
+    private void appendOrRefuse(long proposer, Proposal proposal, Raft raft) {
         long max = raft.config().windows().maxUncommittedBytes();
         if (transfer.isUnderWay()) {
-            raft.refuse(proposer, List.of(proposal.number()), Refusal.LEADERSHIP_TRANSFER, effects);
+            Forwarding.refuse(proposer, proposal.number(), Refusal.LEADERSHIP_TRANSFER, raft);
         } else if (raft.log().uncommittedBytes() >= max || disk.unacknowledgedBytes() >= max) {
-            raft.refuse(proposer, List.of(proposal.number()), Refusal.TOO_MANY_UNCOMMITTED, effects);
+            Forwarding.refuse(proposer, proposal.number(), Refusal.TOO_MANY_UNCOMMITTED, raft);
         } else {
-            effects.fired(Rule.APPEND_COMMAND);
-            append(LogEntry.command(raft.log().lastIndex() + 1, raft.currentTerm(), proposer, proposal), raft, effects);
+            raft.fired(Rule.APPEND_COMMAND);
+            append(LogEntry.command(raft.log().lastIndex() + 1, raft.currentTerm(), proposer, proposal), raft);
         }
     }
 
-    void append(LogEntry entry, Raft raft, Effects effects) {
-        raft.log().append(entry, effects);
+    void append(LogEntry entry, Raft raft) {
+        raft.log().append(entry, raft.effects());
         disk.append(entry);
     }
 
     // Replication.
 
     @Override
-    public void replicate(Raft raft, Effects effects) {
+    public void replicate(Raft raft) {
         if (hasCommittedInItsTerm(raft)) {
-            reads.beginForReads(raft.log().commitIndex(), raft.now(), effects);
-            confirmReads(raft, effects);
+            reads.beginForReads(raft);
+            reads.confirm(peers, raft);
         }
-        acknowledgeOwnEntries(raft, effects);
+        acknowledgeOwnEntries(raft);
         for (Peer peer : peers.all()) {
-            peer.sendEntries(this, raft, effects);
-            peer.sendNews(this, raft, effects);
+            peer.sendEntries(this, raft);
+            peer.sendNews(this, raft);
         }
     }
 
@@ -175,29 +139,29 @@ final class Leader implements Role {
      * The leader's disk works in parallel with those of its followers (D 10.2.1) and acknowledges entries as they do:
      * when they are durable.
      */
-    private void acknowledgeOwnEntries(Raft raft, Effects effects) {
+    private void acknowledgeOwnEntries(Raft raft) {
         if (disk.endBatch(raft.log().lastIndex(), raft.now())) {
-            effects.send(new AppendEntriesResponse.Accepted(
+            raft.send(new AppendEntriesResponse.Accepted(
                     self, self, raft.currentTerm(), round(), raft.log().lastIndex()));
         }
     }
 
     @Override
-    public Role onAppendEntriesResponse(AppendEntriesResponse response, Raft raft, Effects effects) {
+    public Role onAppendEntriesResponse(AppendEntriesResponse response, Raft raft) {
         if (response.from() == self) {
             onOwnDisk(response, raft);
         } else if (peers.contains(response.from())) {
-            onFollower(peers.get(response.from()), response, raft, effects);
+            onFollower(peers.get(response.from()), response, raft);
         }
-        advanceCommitIndex(raft, effects);
-        confirmReads(raft, effects);
+        advanceCommitIndex(raft);
+        reads.confirm(peers, raft);
         if (transfer.isUnderWay()) {
             // Append nothing during the transfer: a target whose log is behind would not get the votes. A membership
             // change continues under the next leader, or under this one if the transfer fails.
-            transfer.advance(this, raft, effects);
+            transfer.advance(this, raft);
             return this;
         }
-        return members.advance(this, raft, effects);
+        return members.advance(this, raft);
     }
 
     private void onOwnDisk(AppendEntriesResponse response, Raft raft) {
@@ -207,19 +171,19 @@ final class Leader implements Role {
         }
     }
 
-    private void onFollower(Peer peer, AppendEntriesResponse response, Raft raft, Effects effects) {
+    private void onFollower(Peer peer, AppendEntriesResponse response, Raft raft) {
         switch (response) {
             case AppendEntriesResponse.Accepted accepted -> {
                 checkMatchIndex(accepted, raft);
-                effects.fired(Rule.FOLLOWER_MATCHES);
+                raft.fired(Rule.FOLLOWER_MATCHES);
                 peer.hear(raft.now(), accepted.round());
                 peer.accept(accepted.matchIndex(), raft);
-                members.promoteIfCaughtUp(peer, this, raft, effects);
+                members.promoteIfCaughtUp(peer, this, raft);
             }
             case AppendEntriesResponse.Rejected rejected -> {
                 peer.hear(raft.now(), rejected.round());
                 if (peer.reject(rejected, raft.log())) {
-                    effects.fired(Rule.FOLLOWER_DIFFERS);
+                    raft.fired(Rule.FOLLOWER_DIFFERS);
                 }
             }
             // A late response to a request that this server sent as leader of an earlier term. It means nothing in this
@@ -240,83 +204,16 @@ final class Leader implements Role {
      * set commitIndex = N (P Figure 2, 5.3, 5.4). An entry of an earlier term is committed only together with one of
      * this term, never by counting its own copies (P Figure 8; known bug old-term-commit).
      */
-    private void advanceCommitIndex(Raft raft, Effects effects) {
+    private void advanceCommitIndex(Raft raft) {
         long majorityIndex = raft.configuration().reachedByMajority(this::matchIndex);
         if (majorityIndex <= raft.log().commitIndex()) {
             return;
         }
         if (raft.log().termAt(majorityIndex) == raft.currentTerm()) {
-            effects.fired(Rule.COMMIT);
-            raft.log().commitUpTo(majorityIndex, effects);
+            raft.fired(Rule.COMMIT);
+            raft.log().commitUpTo(majorityIndex, raft.effects());
         } else {
-            effects.fired(Rule.EARLIER_TERM_WAITS);
-        }
-    }
-
-    long matchIndex(long server) {
-        return server == self ? disk.matchIndex() : peers.get(server).matchIndex();
-    }
-
-    @Override
-    public void onEntriesRead(Input.EntriesRead read, Raft raft, Effects effects) {
-        if (read.request().term() == raft.currentTerm()
-                && peers.contains(read.request().peer())) {
-            peers.get(read.request().peer()).fetched(read.entries(), this, raft, effects);
-        }
-    }
-
-    /** There cannot be two leaders in one term (P 5.2, Election Safety). */
-    @Override
-    public Role onAppendEntries(AppendEntries request, Raft raft, Effects effects) {
-        return rejectOtherLeader(request);
-    }
-
-    @Override
-    public Role onInstallSnapshot(InstallSnapshot request, Raft raft, Effects effects) {
-        return rejectOtherLeader(request);
-    }
-
-    private Role rejectOtherLeader(Message request) {
-        Invariants.check(
-                false,
-                () -> "server " + request.from() + " claims to lead term " + request.term() + ", as " + self + " does");
-        return this;
-    }
-
-    // Snapshots (P 7).
-
-    @Override
-    public void onSnapshotTaken(long lastIncludedIndex, Raft raft, Effects effects) {
-        peers.all().forEach(peer -> peer.snapshotTaken(lastIncludedIndex, raft, effects));
-    }
-
-    @Override
-    public void onSnapshotTransferEnded(InstallSnapshot request, Raft raft, Effects effects) {
-        if (request.term() == raft.currentTerm() && peers.contains(request.to())) {
-            peers.get(request.to())
-                    .snapshotTransferEnded(request.snapshot().lastIncluded().index());
-        }
-    }
-
-    @Override
-    public long neededFrom(Raft raft) {
-        return peers.neededFrom(raft);
-    }
-
-    // Reads.
-
-    @Override
-    public void onReadRequested(long readId, Raft raft, Effects effects) {
-        onForwardedRead(new ForwardedRead(self, self, raft.currentTerm(), readId), raft, effects);
-    }
-
-    @Override
-    public void onForwardedRead(ForwardedRead read, Raft raft, Effects effects) {
-        if (lease.isInForce(raft.now()) && hasCommittedInItsTerm(raft)) {
-            effects.fired(Rule.LEASE_READ);
-            ReadRounds.grant(read, raft.log().commitIndex(), raft, effects);
-        } else {
-            reads.add(read);
+            raft.fired(Rule.EARLIER_TERM_WAITS);
         }
     }
 
@@ -328,26 +225,65 @@ final class Leader implements Role {
         return raft.log().termAt(raft.log().commitIndex()) == raft.currentTerm();
     }
 
-    private void confirmReads(Raft raft, Effects effects) {
-        reads.confirm(raft.configuration().reachedByMajority(this::confirmedRound), raft, effects);
+    long matchIndex(long server) {
+        return server == self ? disk.matchIndex() : peers.get(server).matchIndex();
     }
-
-    private long confirmedRound(long server) {
-        return server == self ? round() : peers.get(server).confirmedRound();
-    }
-
-    // Members (P 6).
 
     @Override
-    public void onMembershipChangeRequested(
-            long proposer, long number, MembershipChange change, Raft raft, Effects effects) {
-        if (proposer != self && !forwardedOnce.isNew(proposer, number)) {
-            return;
+    public void onEntriesRead(Input.EntriesRead read, Raft raft) {
+        if (read.request().term() == raft.currentTerm()
+                && peers.contains(read.request().peer())) {
+            peers.get(read.request().peer()).fetched(read.entries(), this, raft);
         }
-        if (transfer.isUnderWay()) {
-            raft.refuse(proposer, List.of(number), Refusal.LEADERSHIP_TRANSFER, effects);
-        } else {
-            members.requested(proposer, number, change, this, raft, effects);
+    }
+
+    /** There cannot be two leaders in one term (P 5.2, Election Safety). */
+    @Override
+    public Role onAppendEntries(AppendEntries request, Raft raft) {
+        throw secondLeader(request);
+    }
+
+    @Override
+    public Role onInstallSnapshot(InstallSnapshot request, Raft raft) {
+        throw secondLeader(request);
+    }
+
+    private Invariants.InvariantViolation secondLeader(Message request) {
+        return new Invariants.InvariantViolation(
+                "server " + request.from() + " claims to lead term " + request.term() + ", as " + self + " does");
+    }
+
+    // Snapshots (P 7).
+
+    @Override
+    public void onSnapshotTaken(long lastIncludedIndex, Raft raft) {
+        peers.all().forEach(peer -> peer.snapshotTaken(lastIncludedIndex, raft));
+    }
+
+    @Override
+    public void onSnapshotTransferEnded(InstallSnapshot request, Raft raft) {
+        if (request.term() == raft.currentTerm() && peers.contains(request.to())) {
+            peers.get(request.to())
+                    .snapshotTransferEnded(request.snapshot().lastIncluded().index());
+        }
+    }
+
+    @Override
+    public long neededFrom(Raft raft) {
+        return peers.neededFrom(raft);
+    }
+
+    // Reads (D 6.4), members (P 6) and leadership transfer (D 3.10).
+
+    @Override
+    public void onRead(ForwardedRead request, Raft raft) {
+        reads.requested(request, this, raft);
+    }
+
+    @Override
+    public void onChange(ForwardedChange request, Raft raft) {
+        if (forwardedOnce.isNew(request, request.number())) {
+            members.requested(request, this, raft);
         }
     }
 
@@ -357,17 +293,9 @@ final class Leader implements Role {
         members.watch(raft.configuration(), raft);
     }
 
-    // Leadership transfer (D 3.10).
-
     @Override
-    public void onTransferRequested(long wanted, Raft raft, Effects effects) {
-        long target = wanted == 0 ? peers.furthestVoter(raft) : wanted;
-        boolean isPossible =
-                target != self && raft.configuration().voters().contains(target) && peers.isAlive(target, raft);
-        if (isPossible && !transfer.isUnderWay()) {
-            transfer.start(target, raft.now(), raft.electionTimeoutNanos(), effects);
-            transfer.advance(this, raft, effects);
-        }
+    public void onTransferRequested(long target, Raft raft) {
+        transfer.requested(target, this, raft);
     }
 
     @Override
@@ -375,16 +303,24 @@ final class Leader implements Role {
         return transfer.isUnderWay();
     }
 
-    // Stepping down.
-
+    /**
+     * Steps down. There are four reasons:
+     *
+     * <ol>
+     *   <li>a message has a higher term, which is also how a leadership transfer ends ({@link Raft#receive});
+     *   <li>no majority has answered for an election timeout ({@link CheckQuorum#holds});
+     *   <li>its own disk has not answered for that long ({@link CheckQuorum#holds});
+     *   <li>a configuration in which it has no vote is committed ({@link MembershipChanges#advance}).
+     * </ol>
+     */
     @Override
-    public Role becomeFollower(Raft raft, Effects effects) {
-        reads.refuseAll(raft, effects);
-        return Role.super.becomeFollower(raft, effects);
+    public Role becomeFollower(Raft raft) {
+        reads.refuseAll(raft);
+        return Role.super.becomeFollower(raft);
     }
 
     Lease lease() {
-        return lease;
+        return reads.lease();
     }
 
     Peers peers() {

@@ -34,10 +34,18 @@ public final class Log {
                 state.configurations());
         this.lastIndex = state.lastLogIndex();
         this.recent = new RecentEntries(lastIndex + 1);
-        this.commitIndex = Math.max(state.committedIndex(), startIndex());
+        this.commitIndex = knownCommitted(state);
         Invariants.check(
                 commitIndex <= lastIndex,
                 () -> "entries up to " + commitIndex + " are committed, but the log ends at " + lastIndex);
+    }
+
+    /**
+     * The commit index after a restart. It is volatile (P Figure 2), but entries that were applied or are part of the
+     * snapshot must have been committed. Only a leader can tell which later ones are.
+     */
+    private static long knownCommitted(PersistentState state) {
+        return Math.max(state.committedIndex(), state.snapshot().lastIncluded().index());
     }
 
     /** No entry may be missing between the snapshot and the first entry (known bug log-snapshot-gap). */

@@ -18,22 +18,21 @@ final class MembershipChanges {
         private static final Request OF_NOBODY = new Request(0, 0);
     }
 
+    /** What the leader waits for. */
+    private enum Phase {
+        /** It waits until an entry of its own term is committed, and with it any configuration that it inherited. */
+        ELECTED,
+        /** It has appended {@code C_old,new} or {@code C_new}, and waits until that is committed. */
+        CHANGING,
+        /** The next change may start. */
+        STABLE
+    }
+
+    private Phase phase = Phase.ELECTED;
     private Request request = Request.OF_NOBODY;
-
-    /**
-     * Index of the configuration entry that must be committed before the next step. For a new leader, the latest one.
-     */
-    private long awaitedIndex;
-
-    /** Whether the leader still waits for that entry, and for one of its own term. Until then, no change starts. */
-    private boolean awaiting = true;
 
     /** The progress of the servers without a vote. */
     private final SortedMap<Long, CatchUp> catchUps = new TreeMap<>();
-
-    MembershipChanges(Raft raft) {
-        this.awaitedIndex = raft.log().configuration().index();
-    }
 
     // Requests.
 
@@ -41,91 +40,100 @@ final class MembershipChanges {
      * Starts a change, or refuses it with the reason. No change starts before this leader has committed an entry (known
      * bug single-server-change).
      */
-    void requested(long proposer, long number, MembershipChange change, Leader leader, Raft raft, Effects effects) {
-        if (awaiting) {
-            boolean inItsTerm = leader.hasCommittedInItsTerm(raft);
-            refuse(proposer, number, inItsTerm ? Refusal.CHANGE_IN_PROGRESS : Refusal.LEADER_NOT_READY, raft, effects);
+    void requested(ForwardedChange wanted, Leader leader, Raft raft) {
+        if (leader.isHandingOver()) {
+            refuse(wanted, Refusal.LEADERSHIP_TRANSFER, raft);
             return;
         }
+        switch (phase) {
+            case ELECTED -> refuse(wanted, Refusal.LEADER_NOT_READY, raft);
+            case CHANGING -> refuse(wanted, Refusal.CHANGE_IN_PROGRESS, raft);
+            case STABLE -> beginIfSafe(wanted, leader, raft);
+        }
+    }
+
+    private void beginIfSafe(ForwardedChange wanted, Leader leader, Raft raft) {
         Configuration current = raft.configuration();
-        Configuration target = TargetConfiguration.of(current, change);
+        Configuration target = TargetConfiguration.of(current, wanted.change());
+        boolean isForced = wanted.change().safety() == MembershipChange.Safety.FORCED;
         if (target.equals(Configuration.NONE)) {
-            refuse(proposer, number, Refusal.IMPOSSIBLE_CHANGE, raft, effects);
-        } else if (!promotesOnlyCaughtUp(change, raft)) {
-            refuse(proposer, number, Refusal.LEARNER_NOT_READY, raft, effects);
+            refuse(wanted, Refusal.IMPOSSIBLE_CHANGE, raft);
+        } else if (!isForced && !promotesOnlyCaughtUp(wanted.change(), raft)) {
+            refuse(wanted, Refusal.LEARNER_NOT_READY, raft);
+        } else if (!isForced && !target.isMajority(server -> leader.peers().isAlive(server, raft))) {
+            // Servers that have not had the time to answer a new leader may be alive.
+            boolean isTooEarly = target.isMajority(server -> !leader.peers().isSilent(server, raft));
+            refuse(wanted, isTooEarly ? Refusal.LEADER_NOT_READY : Refusal.QUORUM_WOULD_BE_LOST, raft);
         } else {
-            boolean hasLivingQuorum = target.isMajority(server -> leader.peers().isAlive(server, raft));
-            if (hasLivingQuorum || change.safety() == MembershipChange.Safety.FORCED) {
-                request = new Request(proposer, number);
-                begin(current, target, leader, raft, effects);
-            } else {
-                // Servers that have not had the time to answer a new leader may be alive.
-                boolean isTooEarly = target.isMajority(server -> !leader.peers().isSilent(server, raft));
-                Refusal refusal = isTooEarly ? Refusal.LEADER_NOT_READY : Refusal.QUORUM_WOULD_BE_LOST;
-                refuse(proposer, number, refusal, raft, effects);
-            }
+            request = new Request(wanted.from(), wanted.number());
+            begin(current, target, leader, raft);
         }
     }
 
-    private void begin(Configuration current, Configuration target, Leader leader, Raft raft, Effects effects) {
+    private void begin(Configuration current, Configuration target, Leader leader, Raft raft) {
         if (target.voters().equals(current.voters())) {
-            effects.fired(Rule.KEEP_VOTERS);
-            complete(target, leader, raft, effects);
+            raft.fired(Rule.KEEP_VOTERS);
+            complete(target, leader, raft);
         } else {
-            effects.fired(Rule.ENTER_JOINT);
-            append(target.jointWith(current), Request.OF_NOBODY, leader, raft, effects);
+            raft.fired(Rule.ENTER_JOINT);
+            append(target.jointWith(current), Request.OF_NOBODY, leader, raft);
         }
     }
 
-    private void complete(Configuration target, Leader leader, Raft raft, Effects effects) {
-        append(target, request, leader, raft, effects);
+    /** Appends the last configuration of the change. It names the request, so the client learns the outcome. */
+    private void complete(Configuration target, Leader leader, Raft raft) {
+        append(target, request, leader, raft);
         request = Request.OF_NOBODY;
     }
 
-    private void append(Configuration configuration, Request named, Leader leader, Raft raft, Effects effects) {
-        awaitedIndex = raft.log().lastIndex() + 1;
-        awaiting = true;
+    private void append(Configuration configuration, Request named, Leader leader, Raft raft) {
+        phase = Phase.CHANGING;
+        long index = raft.log().lastIndex() + 1;
         leader.append(
-                LogEntry.configuration(
-                        awaitedIndex, raft.currentTerm(), named.proposer(), named.number(), configuration),
-                raft,
-                effects);
+                LogEntry.configuration(index, raft.currentTerm(), named.proposer(), named.number(), configuration),
+                raft);
         leader.adoptConfiguration(raft);
     }
 
-    private static void refuse(long proposer, long number, Refusal refusal, Raft raft, Effects effects) {
-        raft.refuse(proposer, List.of(number), refusal, effects);
+    private static void refuse(ForwardedChange wanted, Refusal refusal, Raft raft) {
+        Forwarding.refuse(wanted.from(), wanted.number(), refusal, raft);
     }
 
     // Progress.
 
     /** Takes the next step once the latest configuration is committed. */
-    Role advance(Leader leader, Raft raft, Effects effects) {
-        if (!awaiting || raft.log().commitIndex() < awaitedIndex || !leader.hasCommittedInItsTerm(raft)) {
+    Role advance(Leader leader, Raft raft) {
+        boolean isDue = switch (phase) {
+            case ELECTED -> leader.hasCommittedInItsTerm(raft);
+            case CHANGING ->
+                raft.log().commitIndex() >= raft.log().configuration().index();
+            case STABLE -> false;
+        };
+        if (!isDue) {
             return leader;
         }
-        awaiting = false;
+        phase = Phase.STABLE;
         Configuration configuration = raft.configuration();
         if (configuration.isJoint()) {
-            effects.fired(Rule.LEAVE_JOINT);
-            complete(configuration.withoutOld(), leader, raft, effects);
+            raft.fired(Rule.LEAVE_JOINT);
+            complete(configuration.withoutOld(), leader, raft);
             return leader;
         }
-        leader.peers().dropFormerMembers(leader, raft, effects);
-        return configuration.isVoter(raft.self()) ? leader : leaveCluster(leader, raft, effects);
+        leader.peers().dropFormerMembers(leader, raft);
+        return configuration.isVoter(raft.self()) ? leader : leaveCluster(leader, raft);
     }
 
     /**
      * A leader that is not in {@code C_new} steps down once that is committed (P 6), and tells the voter with the most
      * complete log to take over.
      */
-    private static Role leaveCluster(Leader leader, Raft raft, Effects effects) {
-        effects.fired(Rule.LEAVE_CLUSTER);
+    private static Role leaveCluster(Leader leader, Raft raft) {
+        raft.fired(Rule.LEAVE_CLUSTER);
         long successor = leader.peers().furthestVoter(raft);
         if (successor != 0) {
-            effects.send(new TimeoutNow(raft.self(), successor, raft.currentTerm()));
+            raft.send(new TimeoutNow(raft.self(), successor, raft.currentTerm()));
         }
-        return leader.becomeFollower(raft, effects);
+        return leader.becomeFollower(raft);
     }
 
     // New servers.
@@ -146,32 +154,32 @@ final class MembershipChanges {
      * A follower has acknowledged entries. A joining server gets its vote when it has caught up, and stays a learner if
      * that fails (D 4.2.1): if another voter failed, a voter that lags would delay every commit.
      */
-    void promoteIfCaughtUp(Peer peer, Leader leader, Raft raft, Effects effects) {
+    void promoteIfCaughtUp(Peer peer, Leader leader, Raft raft) {
         CatchUp catchUp = catchUps.isEmpty() ? null : catchUps.get(peer.id());
         if (catchUp == null) {
             return; // it has a vote already
         }
         catchUp.observe(peer.matchIndex(), raft.log().lastIndex(), raft.now(), raft.electionTimeoutNanos());
         Configuration current = raft.configuration();
-        if (awaiting || leader.isHandingOver() || !current.joining().contains(peer.id())) {
+        if (phase != Phase.STABLE
+                || leader.isHandingOver()
+                || !current.joining().contains(peer.id())) {
             return;
         }
         if (catchUp.isCaughtUp(raft.now(), raft.electionTimeoutNanos())) {
-            effects.fired(Rule.CAUGHT_UP);
+            raft.fired(Rule.CAUGHT_UP);
             var promotion = MembershipChange.of(new MembershipChange.Step.Promote(peer.id()));
-            begin(current, TargetConfiguration.of(current, promotion), leader, raft, effects);
+            begin(current, TargetConfiguration.of(current, promotion), leader, raft);
         } else if (catchUp.hasFailed()) {
-            effects.fired(Rule.STAYS_LEARNER);
-            begin(current, current.withLearner(peer.id()), leader, raft, effects);
+            raft.fired(Rule.STAYS_LEARNER);
+            begin(current, current.withLearner(peer.id()), leader, raft);
         }
     }
 
     private boolean promotesOnlyCaughtUp(MembershipChange change, Raft raft) {
-        return change.safety() == MembershipChange.Safety.FORCED
-                || change.steps().stream()
-                        .filter(MembershipChange.Step.Promote.class::isInstance)
-                        .map(step -> catchUps.get(step.server()))
-                        .allMatch(catchUp ->
-                                catchUp != null && catchUp.isCaughtUp(raft.now(), raft.electionTimeoutNanos()));
+        return change.steps().stream()
+                .filter(MembershipChange.Step.Promote.class::isInstance)
+                .map(step -> catchUps.get(step.server()))
+                .allMatch(catchUp -> catchUp != null && catchUp.isCaughtUp(raft.now(), raft.electionTimeoutNanos()));
     }
 }

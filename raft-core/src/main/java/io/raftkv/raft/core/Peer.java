@@ -113,15 +113,15 @@ final class Peer {
     /**
      * If last log index ≥ nextIndex for a follower: send the entries from there on (P Figure 2), as the window allows.
      */
-    void sendEntries(Leader leader, Raft raft, Effects effects) {
+    void sendEntries(Leader leader, Raft raft) {
         while (!fetching && nextIndex() <= raft.log().lastIndex() && isWindowOpen(raft)) {
             if (nextIndex() < raft.log().firstIndex()) {
-                needSnapshot(raft, effects);
+                needSnapshot(raft);
             } else if (raft.log().isInMemory(nextIndex())) {
                 long maxBytes = raft.config().windows().maxAppendBytes();
-                send(raft.log().entries(nextIndex(), raft.log().lastIndex(), maxBytes), leader, raft, effects);
+                send(raft.log().entries(nextIndex(), raft.log().lastIndex(), maxBytes), leader, raft);
             } else {
-                fetch(raft, effects);
+                fetch(raft);
             }
         }
     }
@@ -130,35 +130,36 @@ final class Peer {
         return replication.isWindowOpen(raft.config().windows());
     }
 
-    private void send(List<LogEntry> entries, Leader leader, Raft raft, Effects effects) {
-        effects.fired(Rule.SEND_ENTRIES);
-        sendAppendEntries(entries, leader, raft, effects);
+    private void send(List<LogEntry> entries, Leader leader, Raft raft) {
+        raft.fired(Rule.SEND_ENTRIES);
+        sendAppendEntries(entries, leader, raft);
         long bytes = entries.stream().mapToLong(LogEntry::sizeInBytes).sum();
         replication.sent(entries.getLast().index(), bytes, raft.now());
     }
 
-    private void fetch(Raft raft, Effects effects) {
+    private void fetch(Raft raft) {
         fetching = true;
-        effects.read(new Effects.ReadEntries(
-                id,
-                raft.currentTerm(),
-                nextIndex(),
-                raft.log().lastIndex(),
-                raft.config().windows().maxAppendBytes()));
+        raft.effects()
+                .read(new Effects.ReadEntries(
+                        id,
+                        raft.currentTerm(),
+                        nextIndex(),
+                        raft.log().lastIndex(),
+                        raft.config().windows().maxAppendBytes()));
     }
 
     /**
      * Entries have been read from disk. They are sent unless the peer has answered, or the log has been compacted, in
      * the meantime.
      */
-    void fetched(List<LogEntry> entries, Leader leader, Raft raft, Effects effects) {
+    void fetched(List<LogEntry> entries, Leader leader, Raft raft) {
         fetching = false;
         boolean wanted = !entries.isEmpty()
                 && entries.getFirst().index() == nextIndex()
                 && nextIndex() >= raft.log().firstIndex()
                 && raft.log().contains(entries.getLast().position());
         if (wanted && isWindowOpen(raft)) {
-            send(entries, leader, raft, effects);
+            send(entries, leader, raft);
         }
     }
 
@@ -167,11 +168,11 @@ final class Peer {
      * clients wait until it applies their commands and the next heartbeat may be far off. While entries are in flight
      * the commit index can wait: the responses will soon cause the next message.
      */
-    void sendNews(Leader leader, Raft raft, Effects effects) {
+    void sendNews(Leader leader, Raft raft) {
         boolean newRound = sentRound < leader.round();
         boolean newCommit = sentCommit < raft.log().commitIndex() && !replication.hasInflight();
         if (newRound || newCommit) {
-            sendHeartbeat(leader, raft, effects);
+            sendHeartbeat(leader, raft);
         }
     }
 
@@ -181,19 +182,19 @@ final class Peer {
      * heartbeat, and the leader sends the entries again. This is how a leader retries indefinitely (P 5.3). While it
      * probes, it also sends them again after a heartbeat that the follower accepts ({@link Replication.Probing}).
      */
-    void sendHeartbeat(Leader leader, Raft raft, Effects effects) {
+    void sendHeartbeat(Leader leader, Raft raft) {
         if (nextIndex() < raft.log().firstIndex() && !(replication instanceof Replication.SnapshotSent)) {
-            needSnapshot(raft, effects);
+            needSnapshot(raft);
         }
-        sendAppendEntries(List.of(), leader, raft, effects);
+        sendAppendEntries(List.of(), leader, raft);
     }
 
-    private void sendAppendEntries(List<LogEntry> entries, Leader leader, Raft raft, Effects effects) {
+    private void sendAppendEntries(List<LogEntry> entries, Leader leader, Raft raft) {
         sentRound = leader.round();
         sentCommit = raft.log().commitIndex();
         // For a peer that needs a snapshot, the entry before nextIndex may no longer exist here.
         long prevLogIndex = Math.max(nextIndex(), raft.log().firstIndex()) - 1;
-        effects.send(new AppendEntries(
+        raft.send(new AppendEntries(
                 raft.self(),
                 id,
                 raft.currentTerm(),
@@ -209,12 +210,12 @@ final class Peer {
      * The entry at {@code nextIndex} has been compacted away. From now on heartbeats name the last entry before the
      * log. No snapshot is created for a peer that does not answer: when it answers again, it says how much it has.
      */
-    private void needSnapshot(Raft raft, Effects effects) {
+    private void needSnapshot(Raft raft) {
         if (isAlive(raft)) {
-            effects.fired(Rule.NEEDS_SNAPSHOT);
+            raft.fired(Rule.NEEDS_SNAPSHOT);
             holdsLog = true;
             replication = new Replication.SnapshotWanted(raft.log().firstIndex());
-            effects.wantSnapshot();
+            raft.effects().wantSnapshot();
         } else {
             replication = new Replication.Probing(raft.log().firstIndex());
         }
@@ -231,18 +232,19 @@ final class Peer {
     }
 
     /** A snapshot has been created. It is sent if this peer waits for one and the log still continues from it. */
-    void snapshotTaken(long lastIncludedIndex, Raft raft, Effects effects) {
+    void snapshotTaken(long lastIncludedIndex, Raft raft) {
         if (!(replication instanceof Replication.SnapshotWanted)) {
             return;
         }
         if (lastIncludedIndex < raft.log().firstIndex() - 1) {
-            effects.wantSnapshot(); // created too early: the log has been compacted further since
+            raft.effects().wantSnapshot(); // created too early: the log has been compacted further since
             return;
         }
         replication = new Replication.SnapshotSent(lastIncludedIndex + 1);
-        effects.fired(Rule.SEND_SNAPSHOT);
-        effects.sendSnapshot(new InstallSnapshot(
-                raft.self(), id, raft.currentTerm(), raft.log().snapshotAt(lastIncludedIndex)));
+        raft.fired(Rule.SEND_SNAPSHOT);
+        raft.effects()
+                .sendSnapshot(new InstallSnapshot(
+                        raft.self(), id, raft.currentTerm(), raft.log().snapshotAt(lastIncludedIndex)));
     }
 
     /** The transfer has ended, successfully or not. The peer's next response tells what it has. */

@@ -45,10 +45,10 @@ final class Peers {
     }
 
     /** {@code C_new} is committed. Servers that are not in it are told so by a last message, and are then dropped. */
-    void dropFormerMembers(Leader leader, Raft raft, Effects effects) {
+    void dropFormerMembers(Leader leader, Raft raft) {
         for (Peer peer : List.copyOf(peers.values())) {
             if (!raft.configuration().contains(peer.id())) {
-                peer.sendHeartbeat(leader, raft, effects);
+                peer.sendHeartbeat(leader, raft);
                 peers.remove(peer.id());
             }
         }

@@ -17,13 +17,13 @@ final class PreCandidate implements Role {
     }
 
     /** Asks all other voters. The server's own answer counts only when its disk works, as theirs do. */
-    static Role start(Raft raft, Effects effects) {
-        effects.fired(Rule.ASK_BEFORE_ELECTION);
+    static Role start(Raft raft) {
+        raft.fired(Rule.ASK_BEFORE_ELECTION);
         for (long other : raft.otherVoters()) {
-            effects.send(new PreVote(
+            raft.send(new PreVote(
                     raft.self(), other, raft.currentTerm(), raft.log().last()));
         }
-        effects.send(new PreVoteResponse(raft.self(), raft.self(), raft.currentTerm(), true));
+        raft.send(new PreVoteResponse(raft.self(), raft.self(), raft.currentTerm(), true));
         return new PreCandidate(raft.newElectionDeadline());
     }
 
@@ -34,24 +34,24 @@ final class PreCandidate implements Role {
 
     /** No server has won an election in the meantime: asks again. */
     @Override
-    public Role onTick(Raft raft, Effects effects) {
-        return raft.now() < electionDeadline ? this : start(raft, effects);
+    public Role onTick(Raft raft) {
+        return raft.now() < electionDeadline ? this : start(raft);
     }
 
     /** If a majority would vote for this server: starts the election. */
     @Override
-    public Role onPreVoteResponse(PreVoteResponse response, Raft raft, Effects effects) {
+    public Role onPreVoteResponse(PreVoteResponse response, Raft raft) {
         if (response.voteGranted()) {
             votesPromised.add(response.from());
         }
         return raft.configuration().isMajority(votesPromised::contains)
-                ? Candidate.start(RequestVote.Reason.ELECTION_TIMEOUT, raft, effects)
+                ? Candidate.start(RequestVote.Reason.ELECTION_TIMEOUT, raft)
                 : this;
     }
 
     @Override
-    public Role onTimeoutNow(Raft raft, Effects effects) {
-        return raft.takeOver(effects);
+    public Role onTimeoutNow(Raft raft) {
+        return raft.takeOver();
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * One server of a Raft cluster: the algorithm, and nothing else. It does no I/O, starts no thread and reads no clock.
- * Events go in through {@link #step}, and what the caller must do because of them comes out as {@link Effects}. The
+ * Events go in through {@link #handle}, and what the caller must do because of them comes out as {@link Effects}. The
  * same inputs at the same times, with the same random numbers, give the same effects.
  *
  * <p>This class holds the state of every server (P Figure 2, State) and the rules for all servers. The {@link Role}s
@@ -28,7 +28,11 @@ public final class Raft {
     private final Log log;
 
     private Role role;
+
+    /** The time of the current step in nanoseconds, and where its results are collected. */
     private long now;
+
+    private Effects effects = new Effects();
 
     /**
      * A server that has just started. It begins as a follower (P 5.2).
@@ -42,93 +46,99 @@ public final class Raft {
         this.config = config;
         this.random = random;
         this.now = now;
-        this.currentTerm = state.currentTerm();
-        this.votedFor = state.votedFor();
         this.log = new Log(state, config.configuration(), config.windows().cacheBytes());
+        recover(state);
         Invariants.check(
                 log.last().term() <= currentTerm,
                 () -> "the log ends in term " + log.last().term() + ", but the latest term seen is " + currentTerm);
-        this.role = Follower.afterRestart(this);
+    }
+
+    /** The persistent state survives a crash (P Figure 2). The role does not. */
+    private void recover(PersistentState state) {
+        currentTerm = state.currentTerm();
+        votedFor = state.votedFor();
+        role = Follower.afterRestart(this);
     }
 
     /**
-     * Handles one input and adds the results to {@code effects}. After one or more steps the caller must call {@link
-     * #replicate} once.
+     * Handles the inputs in order, sends everything that has become ready, and adds the results to {@code results}.
+     * The more inputs share a call, the fewer and larger are the messages and writes.
      *
-     * @param newNow monotonic time in nanoseconds; a time earlier than the last one counts as the last one
+     * @param time monotonic time in nanoseconds; a time earlier than the last one counts as the last one
      * @throws Invariants.InvariantViolation if a guarantee of Raft is broken; the server must then stop
      */
-    public void step(long newNow, Input input, Effects effects) {
-        now = Math.max(now, newNow);
+    public void handle(long time, List<? extends Input> inputs, Effects results) {
+        for (Input input : inputs) {
+            step(time, input, results);
+        }
+        replicate(time, results);
+    }
+
+    /**
+     * The first half of {@link #handle}, for callers that look at the server between two inputs. They must call {@link
+     * #replicate} after the last one.
+     */
+    public void step(long time, Input input, Effects results) {
+        beginStep(time, results);
         switch (input) {
-            case Input.MessageReceived received -> receive(received.message(), effects);
-            case Input.Tick tick -> role = role.onTick(this, effects);
-            case Input.Proposed proposed -> role.onProposed(proposed.proposals(), this, effects);
-            case Input.ReadRequested read -> role.onReadRequested(read.readId(), this, effects);
-            case Input.EntriesRead read -> role.onEntriesRead(read, this, effects);
-            case Input.StatePersisted persisted -> compactLog(persisted, effects);
-            case Input.SnapshotTaken taken -> role.onSnapshotTaken(taken.lastIncludedIndex(), this, effects);
-            case Input.SnapshotTransferEnded ended -> role.onSnapshotTransferEnded(ended.request(), this, effects);
-            case Input.MembershipChangeRequested wanted ->
-                role.onMembershipChangeRequested(self(), wanted.number(), wanted.change(), this, effects);
-            case Input.TransferRequested wanted -> role.onTransferRequested(wanted.target(), this, effects);
+            case Input.MessageReceived received -> receive(received.message());
+            case Input.Tick tick -> role = role.onTick(this);
+            case Input.Proposed proposed -> Forwarding.propose(proposed.proposals(), this);
+            case Input.ReadRequested read -> Forwarding.read(read.readId(), this);
+            case Input.MembershipChangeRequested wanted -> Forwarding.change(wanted.number(), wanted.change(), this);
+            case Input.TransferRequested wanted -> role.onTransferRequested(wanted.target(), this);
+            case Input.EntriesRead read -> role.onEntriesRead(read, this);
+            case Input.StatePersisted persisted -> compactLog(persisted);
+            case Input.SnapshotTaken taken -> role.onSnapshotTaken(taken.lastIncludedIndex(), this);
+            case Input.SnapshotTransferEnded ended -> role.onSnapshotTransferEnded(ended.request(), this);
         }
     }
 
-    /** Sends everything that has become ready since the last call, in as few and as large messages as possible. */
-    public void replicate(long newNow, Effects effects) {
-        now = Math.max(now, newNow);
-        role.replicate(this, effects);
+    /** The second half of {@link #handle}: sends everything that has become ready since the last call. */
+    public void replicate(long time, Effects results) {
+        beginStep(time, results);
+        role.replicate(this);
     }
 
-    private void receive(Message message, Effects effects) {
+    private void beginStep(long time, Effects results) {
+        now = Math.max(now, time);
+        effects = results;
+    }
+
+    /** Applies the rules for all servers to a message, and then those of this server's role. */
+    void receive(Message message) {
         if (isDisruptive(message)) {
-            effects.fired(Rule.PROTECT_LEADER);
-            answerWithCurrentTerm(message, effects);
+            fired(Rule.PROTECT_LEADER);
+            answerWithCurrentTerm(message);
             return;
         }
         // Rules for all servers (P Figure 2): if RPC request or response contains term T > currentTerm:
         // set currentTerm = T, convert to follower (P 5.1).
         if (message.term() > currentTerm) {
-            effects.fired(Rule.HIGHER_TERM);
-            startTerm(message.term(), 0, effects);
-            role = role.becomeFollower(this, effects);
+            fired(Rule.HIGHER_TERM);
+            startTerm(message.term(), 0);
+            role = role.becomeFollower(this);
         }
         if (message.term() < currentTerm) {
-            effects.fired(Rule.STALE_TERM);
-            answerWithCurrentTerm(message, effects);
+            fired(Rule.STALE_TERM);
+            answerWithCurrentTerm(message);
             return;
         }
-        role = switch (message) {
-            case AppendEntries request -> role.onAppendEntries(request, this, effects);
-            case AppendEntriesResponse response -> role.onAppendEntriesResponse(response, this, effects);
-            case RequestVote request -> onRequestVote(request, effects);
-            case RequestVoteResponse response -> role.onRequestVoteResponse(response, this, effects);
-            case PreVote request -> onPreVote(request, effects);
-            case PreVoteResponse response -> role.onPreVoteResponse(response, this, effects);
-            case ForwardedProposals forwarded -> {
-                role.onForwardedProposals(forwarded, this, effects);
-                yield role;
-            }
-            case ForwardedRead read -> {
-                role.onForwardedRead(read, this, effects);
-                yield role;
-            }
-            case ProposalsRefused refused -> {
-                onProposalsRefused(refused, effects);
-                yield role;
-            }
-            case ForwardedReadResponse response -> {
-                onForwardedReadResponse(response, effects);
-                yield role;
-            }
-            case ForwardedChange wanted -> {
-                role.onMembershipChangeRequested(wanted.from(), wanted.number(), wanted.change(), this, effects);
-                yield role;
-            }
-            case InstallSnapshot request -> role.onInstallSnapshot(request, this, effects);
-            case TimeoutNow ignored -> role.onTimeoutNow(this, effects);
-        };
+        switch (message) {
+            case AppendEntries request -> role = role.onAppendEntries(request, this);
+            case AppendEntriesResponse response -> role = role.onAppendEntriesResponse(response, this);
+            case RequestVote request -> role = onRequestVote(request);
+            case RequestVoteResponse response -> role = role.onRequestVoteResponse(response, this);
+            case PreVote request -> onPreVote(request);
+            case PreVoteResponse response -> role = role.onPreVoteResponse(response, this);
+            case InstallSnapshot request -> role = role.onInstallSnapshot(request, this);
+            case TimeoutNow ignored -> role = role.onTimeoutNow(this);
+            case ForwardedProposals request -> role.onProposals(request, this);
+            case ForwardedRead request -> role.onRead(request, this);
+            case ForwardedChange request -> role.onChange(request, this);
+            case ProposalsRefused refused -> Forwarding.onRefused(refused, this);
+            case ForwardedReadResponse response -> Forwarding.onReadResponse(response, this);
+        }
     }
 
     // Elections.
@@ -151,28 +161,27 @@ public final class Raft {
      * Receiver implementation of RequestVote (P Figure 2). {@link #receive} has done 1., so the request is of the
      * current term.
      */
-    private Role onRequestVote(RequestVote request, Effects effects) {
+    private Role onRequestVote(RequestVote request) {
         boolean free = votedFor == 0 || votedFor == request.from();
         if (!free || !request.lastLog().isAtLeastAsUpToDateAs(log.last())) { // 2.
-            effects.fired(free ? Rule.DENY_OLD_LOG : Rule.DENY_SECOND_VOTE);
-            effects.send(request.denied(currentTerm));
+            fired(free ? Rule.DENY_OLD_LOG : Rule.DENY_SECOND_VOTE);
+            send(request.denied(currentTerm));
             return role;
         }
-        effects.fired(Rule.GRANT_VOTE);
-        vote(request.from(), effects);
-        effects.send(request.granted()); // leaves when the vote is durable
-        return role.becomeFollower(this, effects); // its election timeout begins anew (P Figure 2, rules for followers)
+        fired(Rule.GRANT_VOTE);
+        vote(request.from());
+        send(request.granted()); // leaves when the vote is durable
+        return role.becomeFollower(this); // its election timeout begins anew (P Figure 2, rules for followers)
     }
 
     /**
      * Answers whether this server would vote for the sender in the next term (D 9.6). It has not voted in that term
      * yet, and {@link #receive} has already refused if there is a working leader, so only the logs matter.
      */
-    private Role onPreVote(PreVote request, Effects effects) {
+    private void onPreVote(PreVote request) {
         boolean upToDate = request.lastLog().isAtLeastAsUpToDateAs(log.last());
-        effects.fired(upToDate ? Rule.PROMISE_VOTE : Rule.REFUSE_PROMISE);
-        effects.send(upToDate ? request.granted() : request.denied(currentTerm));
-        return role;
+        fired(upToDate ? Rule.PROMISE_VOTE : Rule.REFUSE_PROMISE);
+        send(upToDate ? request.granted() : request.denied(currentTerm));
     }
 
     /**
@@ -181,35 +190,36 @@ public final class Raft {
      * server would ignore the leader for ever (known bugs check-quorum-higher-term, prevote-term-stuck). Responses of
      * an earlier term are ignored, except the results of forwarded client requests, which are valid in every term.
      */
-    private void answerWithCurrentTerm(Message message, Effects effects) {
+    private void answerWithCurrentTerm(Message message) {
         switch (message) {
             case AppendEntries request ->
-                effects.send(new AppendEntriesResponse.Stale(config.self(), request.from(), currentTerm));
+                send(new AppendEntriesResponse.Stale(config.self(), request.from(), currentTerm));
             case InstallSnapshot request ->
-                effects.send(new AppendEntriesResponse.Stale(config.self(), request.from(), currentTerm));
-            case RequestVote request -> effects.send(request.denied(currentTerm));
-            case PreVote request -> effects.send(request.denied(currentTerm));
-            case ForwardedRead read -> effects.send(read.refused(currentTerm));
+                send(new AppendEntriesResponse.Stale(config.self(), request.from(), currentTerm));
+            case RequestVote request -> send(request.denied(currentTerm));
+            case PreVote request -> send(request.denied(currentTerm));
+            case ForwardedRead read -> send(read.refused(currentTerm));
             case ForwardedProposals ignored -> {} // may be a late copy of an accepted one: see Role
             case AppendEntriesResponse ignored -> {}
             case RequestVoteResponse ignored -> {}
             case PreVoteResponse ignored -> {}
-            case ProposalsRefused refused -> onProposalsRefused(refused, effects);
-            case ForwardedReadResponse response -> onForwardedReadResponse(response, effects);
+            case ProposalsRefused refused -> Forwarding.onRefused(refused, this);
+            case ForwardedReadResponse response -> Forwarding.onReadResponse(response, this);
             case ForwardedChange ignored -> {} // as forwarded proposals
             case TimeoutNow ignored -> {}
         }
     }
 
     /** Starts a term. This server's vote in it is for {@code vote}, or still free if that is 0. */
-    void startTerm(long term, long vote, Effects effects) {
+    void startTerm(long term, long vote) {
         Invariants.check(term > currentTerm, () -> "term must grow, but " + term + " follows " + currentTerm);
         currentTerm = term;
         votedFor = vote;
         effects.write(new Effects.Write.TermAndVote(currentTerm, votedFor));
     }
 
-    private void vote(long candidate, Effects effects) {
+    /** Gives this server's vote in the current term to {@code candidate}. */
+    private void vote(long candidate) {
         if (votedFor != candidate) {
             votedFor = candidate;
             effects.write(new Effects.Write.TermAndVote(currentTerm, votedFor));
@@ -226,10 +236,10 @@ public final class Raft {
     }
 
     /** Begins an election after a timeout, and returns the server's new role. */
-    Role campaign(Effects effects) {
+    Role campaign() {
         return switch (config.elections()) {
-            case WITH_PRE_VOTE -> PreCandidate.start(this, effects);
-            case WITHOUT_PRE_VOTE -> Candidate.start(RequestVote.Reason.ELECTION_TIMEOUT, this, effects);
+            case WITH_PRE_VOTE -> PreCandidate.start(this);
+            case WITHOUT_PRE_VOTE -> Candidate.start(RequestVote.Reason.ELECTION_TIMEOUT, this);
         };
     }
 
@@ -237,8 +247,8 @@ public final class Raft {
      * The leader wants this server to take over. It starts an election at once, without a pre-vote, if it may become
      * leader (D 3.10).
      */
-    Role takeOver(Effects effects) {
-        return mayStand() ? Candidate.start(RequestVote.Reason.LEADERSHIP_TRANSFER, this, effects) : role;
+    Role takeOver() {
+        return mayStand() ? Candidate.start(RequestVote.Reason.LEADERSHIP_TRANSFER, this) : role;
     }
 
     /**
@@ -257,7 +267,7 @@ public final class Raft {
      * The state machine has made everything up to an index durable. The log keeps the entries that followers may still
      * need (P 7).
      */
-    private void compactLog(Input.StatePersisted persisted, Effects effects) {
+    private void compactLog(Input.StatePersisted persisted) {
         Invariants.check(
                 persisted.index() <= log.commitIndex(),
                 () -> "the state machine reports the effects of entry " + persisted.index() + " as durable, but only "
@@ -272,38 +282,9 @@ public final class Raft {
                 effects);
     }
 
-    // Client requests that this server forwarded.
-
-    private void onProposalsRefused(ProposalsRefused refused, Effects effects) {
-        for (long number : refused.numbers()) {
-            effects.refuse(new Effects.Refused.ProposalRefused(number, refused.refusal()));
-        }
-    }
-
-    /**
-     * Valid however late it arrives, because the leader confirmed its leadership after the reads had started to wait.
-     */
-    private void onForwardedReadResponse(ForwardedReadResponse response, Effects effects) {
-        switch (response) {
-            case ForwardedReadResponse.Granted granted -> effects.grantRead(granted.readId(), granted.readIndex());
-            case ForwardedReadResponse.Refused refused ->
-                effects.refuse(new Effects.Refused.ReadRefused(refused.readId(), Refusal.NOT_LEADER));
-        }
-    }
-
-    /** Refuses proposals or membership changes. If a follower forwarded them, the refusal is sent to that follower. */
-    void refuse(long proposer, List<Long> numbers, Refusal refusal, Effects effects) {
-        var refused = new ProposalsRefused(config.self(), proposer, currentTerm, numbers, refusal);
-        if (proposer == config.self()) {
-            onProposalsRefused(refused, effects);
-        } else {
-            effects.send(refused);
-        }
-    }
-
     // What can be observed.
 
-    /** When the next {@link Input.Tick} is due, in nanoseconds of the time given to {@link #step}. */
+    /** When the next {@link Input.Tick} is due, in nanoseconds of the time given to {@link #handle}. */
     public long nextDeadline() {
         return role.deadline();
     }
@@ -389,7 +370,24 @@ public final class Raft {
                 .toList();
     }
 
+    // The current step.
+
+    /** Monotonic time in nanoseconds. */
     long now() {
         return now;
+    }
+
+    Effects effects() {
+        return effects;
+    }
+
+    /** Sends a message at once, or when everything written so far is durable ({@link Message#isSentWhenDurable}). */
+    void send(Message message) {
+        effects.send(message);
+    }
+
+    /** Notes a rule for readers who follow the steps. It changes nothing else. */
+    void fired(Rule rule) {
+        effects.fired(rule);
     }
 }

@@ -35,50 +35,55 @@ final class ReadRounds {
         return round;
     }
 
-    /** Adds a read. One of this server's own clients is represented as forwarded by this server to itself. */
-    void add(ForwardedRead read) {
-        waiting.add(read);
+    Lease lease() {
+        return lease;
     }
 
-    /** Starts a round that serves no read and only renews the lease. */
-    void begin(long now) {
-        round++;
-        lease.begin(round, now);
+    /** A read waits for the next round, unless the lease makes that unnecessary (D 6.4.1). */
+    void requested(ForwardedRead read, Leader leader, Raft raft) {
+        if (lease.isInForce(raft.now()) && leader.hasCommittedInItsTerm(raft)) {
+            raft.fired(Rule.LEASE_READ);
+            Forwarding.grant(read, raft.log().commitIndex(), raft);
+        } else {
+            waiting.add(read);
+        }
+    }
+
+    /** If reads rely on a lease, starts a round that serves no read and only renews the lease. */
+    void renewLease(Raft raft) {
+        if (lease.isWanted()) {
+            begin(raft);
+        }
     }
 
     /** Starts the next round for reads, if reads are waiting and no round is in progress. */
-    void beginForReads(long commitIndex, long now, Effects effects) {
+    void beginForReads(Raft raft) {
         if (confirming.isEmpty() && !waiting.isEmpty()) {
-            effects.fired(Rule.READ_ROUND);
-            begin(now);
+            raft.fired(Rule.READ_ROUND);
+            begin(raft);
             confirming = waiting;
             confirmingRound = round;
             waiting = new ArrayList<>();
-            readIndex = commitIndex;
+            readIndex = raft.log().commitIndex();
         }
     }
 
-    /**
-     * A majority has confirmed {@code confirmedRound}. If it is the round in progress or a later one, its reads may be
-     * served.
-     */
-    void confirm(long confirmedRound, Raft raft, Effects effects) {
+    /** Every AppendEntries from now on carries the new round, and each response returns the round of its request. */
+    private void begin(Raft raft) {
+        round++;
+        lease.begin(round, raft.now());
+    }
+
+    /** Serves the reads of the round in progress if a majority has confirmed that round or a later one. */
+    void confirm(Peers peers, Raft raft) {
+        long confirmedRound = raft.configuration()
+                .reachedByMajority(server ->
+                        server == raft.self() ? round : peers.get(server).confirmedRound());
         lease.confirm(confirmedRound);
         if (confirmedRound >= confirmingRound && !confirming.isEmpty()) {
-            effects.fired(Rule.CONFIRM_READS);
-            for (ForwardedRead read : confirming) {
-                grant(read, readIndex, raft, effects);
-            }
+            raft.fired(Rule.CONFIRM_READS);
+            confirming.forEach(read -> Forwarding.grant(read, readIndex, raft));
             confirming = List.of();
-        }
-    }
-
-    /** Allows one read to be served once everything up to {@code index} is applied. */
-    static void grant(ForwardedRead read, long index, Raft raft, Effects effects) {
-        if (read.from() == raft.self()) {
-            effects.grantRead(read.readId(), index);
-        } else {
-            effects.send(read.granted(index, raft.currentTerm()));
         }
     }
 
@@ -86,15 +91,8 @@ final class ReadRounds {
      * Refuses all reads because this server no longer leads, so that no client waits in vain (known bug
      * readindex-dropped-silently).
      */
-    void refuseAll(Raft raft, Effects effects) {
-        for (List<ForwardedRead> reads : List.of(confirming, waiting)) {
-            for (ForwardedRead read : reads) {
-                if (read.from() == raft.self()) {
-                    effects.refuse(new Effects.Refused.ReadRefused(read.readId(), Refusal.NOT_LEADER));
-                } else {
-                    effects.send(read.refused(raft.currentTerm()));
-                }
-            }
-        }
+    void refuseAll(Raft raft) {
+        confirming.forEach(read -> Forwarding.refuse(read, raft));
+        waiting.forEach(read -> Forwarding.refuse(read, raft));
     }
 }

@@ -1,11 +1,9 @@
 package io.raftkv.raft.core;
 
-import java.util.List;
-
 /**
- * The role of a server (P 5.1, Figure 4) and how it responds in that role. Each method handles one kind of input and
- * returns the server's role afterwards, which is usually {@code this}. When the role changes, the old object is dropped
- * with everything that it knew.
+ * The role of a server (P 5.1, Figure 4) and how it responds in that role. Each method handles one kind of input. If
+ * the input can change the role, the method returns the role afterwards, which is usually {@code this}. A role that
+ * ends is dropped with everything that it knew.
  *
  * <p>{@link Raft} applies the rules for all servers before it calls any of these methods, so a message's term is the
  * server's current term.
@@ -25,10 +23,9 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     /**
      * Returns this server to the follower role, in the current term. Its election timeout starts again, so that the
      * server which started a higher term has time to win the election. In Figure 2, only a vote or the leader restarts
-     * it. The difference is harmless, because a server starts a higher term only after a pre-vote, or when the leader
-     * tells it to.
+     * it. With pre-vote that makes no difference. Without it, a candidate that cannot win delays the next election.
      */
-    default Role becomeFollower(Raft raft, Effects effects) {
+    default Role becomeFollower(Raft raft) {
         return new Follower(raft, Follower.TRUSTS_NOBODY);
     }
 
@@ -36,75 +33,59 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     long deadline();
 
     /** The time of {@link #deadline} has come. */
-    Role onTick(Raft raft, Effects effects);
+    Role onTick(Raft raft);
 
     /** If AppendEntries RPC received from new leader: convert to follower (P Figure 2, rules for candidates). */
-    default Role onAppendEntries(AppendEntries request, Raft raft, Effects effects) {
-        effects.fired(Rule.FOLLOW_NEW_LEADER);
-        return becomeFollower(raft, effects).onAppendEntries(request, raft, effects);
+    default Role onAppendEntries(AppendEntries request, Raft raft) {
+        raft.fired(Rule.FOLLOW_NEW_LEADER);
+        return becomeFollower(raft).onAppendEntries(request, raft);
     }
 
     /** A snapshot from the leader of the current term has arrived. Like AppendEntries, it shows who leads. */
-    default Role onInstallSnapshot(InstallSnapshot request, Raft raft, Effects effects) {
-        effects.fired(Rule.FOLLOW_NEW_LEADER);
-        return becomeFollower(raft, effects).onInstallSnapshot(request, raft, effects);
+    default Role onInstallSnapshot(InstallSnapshot request, Raft raft) {
+        raft.fired(Rule.FOLLOW_NEW_LEADER);
+        return becomeFollower(raft).onInstallSnapshot(request, raft);
     }
 
     /** The leader of the current term tells this server to take over. */
-    default Role onTimeoutNow(Raft raft, Effects effects) {
+    default Role onTimeoutNow(Raft raft) {
         return this;
     }
 
     /** The response to a request that this server sent in the current term. */
-    default Role onAppendEntriesResponse(AppendEntriesResponse response, Raft raft, Effects effects) {
+    default Role onAppendEntriesResponse(AppendEntriesResponse response, Raft raft) {
         return this;
     }
 
     /** The response to a request for a vote in the current term. */
-    default Role onRequestVoteResponse(RequestVoteResponse response, Raft raft, Effects effects) {
+    default Role onRequestVoteResponse(RequestVoteResponse response, Raft raft) {
         return this;
     }
 
     /** The response to a pre-vote that this server asked for in the current term. */
-    default Role onPreVoteResponse(PreVoteResponse response, Raft raft, Effects effects) {
+    default Role onPreVoteResponse(PreVoteResponse response, Raft raft) {
         return this;
     }
 
-    /** Clients of this server propose commands. */
-    default void onProposed(List<Proposal> proposals, Raft raft, Effects effects) {
-        raft.refuse(raft.self(), proposals.stream().map(Proposal::number).toList(), Refusal.NOT_LEADER, effects);
-    }
-
     /**
-     * Clients of a follower propose commands. Only a leader accepts them, because no proposal is forwarded twice. Other
-     * servers do not refuse them either: this may be a late copy of a message whose proposals were accepted while this
-     * server led. The follower learns from the change of leader that their outcome is unknown.
+     * Clients propose commands. Only a leader accepts them, because no proposal is forwarded twice. Other servers do
+     * not refuse them either: this may be a late copy of a message whose proposals were accepted while this server led.
+     * The sender learns from the change of leader that their outcome is unknown.
      */
-    default void onForwardedProposals(ForwardedProposals forwarded, Raft raft, Effects effects) {}
+    default void onProposals(ForwardedProposals request, Raft raft) {}
 
-    /** Clients of this server request a read. */
-    default void onReadRequested(long readId, Raft raft, Effects effects) {
-        effects.refuse(new Effects.Refused.ReadRefused(readId, Refusal.NOT_LEADER));
-    }
+    /** A client requests a membership change, which is treated like a proposal. */
+    default void onChange(ForwardedChange request, Raft raft) {}
 
-    /** Clients of a follower request a read. Only a leader can tell from which index it may be served. */
-    default void onForwardedRead(ForwardedRead read, Raft raft, Effects effects) {
-        effects.send(read.refused(raft.currentTerm()));
-    }
-
-    /**
-     * A client of the server {@code proposer} requests a membership change. A forwarded change is treated like a
-     * forwarded proposal.
-     */
-    default void onMembershipChangeRequested(
-            long proposer, long number, MembershipChange change, Raft raft, Effects effects) {
-        if (proposer == raft.self()) {
-            raft.refuse(proposer, List.of(number), Refusal.NOT_LEADER, effects);
-        }
+    /** Clients request a read. Only a leader can tell from which index it may be served. */
+    default void onRead(ForwardedRead request, Raft raft) {
+        Forwarding.refuse(request, raft);
     }
 
     /** A leadership transfer is requested; target 0 stands for the voter whose log is most complete. */
-    default void onTransferRequested(long target, Raft raft, Effects effects) {}
+    default void onTransferRequested(long target, Raft raft) {
+        raft.effects().refuseTransfer(target, Effects.RefusedTransfer.Reason.NOT_LEADER);
+    }
 
     /** Whether this server is the leader and is transferring its leadership. */
     default boolean isHandingOver() {
@@ -112,10 +93,10 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     }
 
     /** The snapshot that this server requested as leader has been created. */
-    default void onSnapshotTaken(long lastIncludedIndex, Raft raft, Effects effects) {}
+    default void onSnapshotTaken(long lastIncludedIndex, Raft raft) {}
 
     /** The transfer of a snapshot that this server started as leader has ended, successfully or not. */
-    default void onSnapshotTransferEnded(InstallSnapshot request, Raft raft, Effects effects) {}
+    default void onSnapshotTransferEnded(InstallSnapshot request, Raft raft) {}
 
     /** The lowest index that the log must keep because of this role. */
     default long neededFrom(Raft raft) {
@@ -123,8 +104,8 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     }
 
     /** Entries that this server requested from its disk as leader. */
-    default void onEntriesRead(Input.EntriesRead read, Raft raft, Effects effects) {}
+    default void onEntriesRead(Input.EntriesRead read, Raft raft) {}
 
     /** Sends what has become ready since the last call. */
-    default void replicate(Raft raft, Effects effects) {}
+    default void replicate(Raft raft) {}
 }

@@ -8,6 +8,7 @@ public enum Rule {
     // Terms and elections.
     HIGHER_TERM("P Figure 2, all servers", "Raft.receive", "a higher term: adopt it and become a follower"),
     STALE_TERM("P Figure 2, receiver 1.", "Raft.receive", "an earlier term: reject a request, ignore a response"),
+    RESET_ELECTION_TIMER("P 5.2", "Follower.hearFrom", "the leader is alive: reset the election timer"),
     ELECTION_TIMEOUT(
             "P 5.2", "Follower.onTick", "no message from a leader for an election timeout: look for a new leader"),
     ASK_BEFORE_ELECTION(
@@ -31,12 +32,10 @@ public enum Rule {
     WIN_ELECTION("P 5.2", "Leader.start", "votes from a majority: become the leader, and start the term with an entry"),
     FOLLOW_NEW_LEADER("P 5.2", "Role.onAppendEntries", "there is a leader of this term: follow it"),
     LOSE_QUORUM(
-            "D 6.2, check-quorum",
-            "Leader.checkQuorum",
-            "no answer from a majority for an election timeout: step down"),
+            "D 6.2, check-quorum", "CheckQuorum.holds", "no answer from a majority for an election timeout: step down"),
     LOSE_DISK(
             "D 6.2, check-quorum",
-            "Leader.checkQuorum",
+            "CheckQuorum.holds",
             "no answer from its own disk for an election timeout: step down"),
 
     // Replication.
@@ -74,7 +73,7 @@ public enum Rule {
             "D 6.4, ReadIndex",
             "ReadRounds.confirm",
             "leadership confirmed: serve the reads from the commit index noted before"),
-    LEASE_READ("D 6.4.1", "Leader.onForwardedRead", "the lease is valid: serve the read at once"),
+    LEASE_READ("D 6.4.1", "ReadRounds.requested", "the lease is valid: serve the read at once"),
 
     // Snapshots.
     COMPACT_LOG("P 7", "Log.compact", "discard entries that are durable in the state machine"),

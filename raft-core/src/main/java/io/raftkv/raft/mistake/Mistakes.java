@@ -44,9 +44,9 @@ public final class Mistakes {
                     "read-without-round",
                     "a leader answers reads without confirming its leadership with a majority",
                     ofCore(
-                            "core.Leader",
-                            "if (lease.isInForce(raft.now()) && hasCommittedInItsTerm(raft)) {",
-                            "if (hasCommittedInItsTerm(raft)) {"))
+                            "core.ReadRounds",
+                            "if (lease.isInForce(raft.now()) && leader.hasCommittedInItsTerm(raft)) {",
+                            "if (leader.hasCommittedInItsTerm(raft)) {"))
             .shownBy("3.t2.d1.d4.d5.d8.d9.d10.d12.t3.d15.d18.d19.d22.d23.d26.r2");
 
     public static final Mistake READ_BEFORE_OWN_COMMIT = Mistake.of(
@@ -114,8 +114,8 @@ public final class Mistakes {
                     "a follower commits up to the end of its log, not only up to the last new entry",
                     ofCore(
                             "core.Follower",
-                            "followCommitIndex(request.leaderCommit(), lastNewIndex, raft, effects);",
-                            "followCommitIndex(request.leaderCommit(), raft.log().lastIndex(), raft, effects);"))
+                            "followCommitIndex(request.leaderCommit(), lastNewIndex, raft);",
+                            "followCommitIndex(request.leaderCommit(), raft.log().lastIndex(), raft);"))
             .shownBy("3.t2.d1.c4.d5.d8.t1.d13.d15.d17.d19.d21.d23.t1.d25");
 
     public static final Mistake ACKNOWLEDGES_TOO_MUCH = Mistake.of(
@@ -123,8 +123,8 @@ public final class Mistakes {
                     "a follower acknowledges its whole log, not only the entries that it was sent",
                     ofCore(
                             "core.Follower",
-                            "effects.send(request.accepted(lastNewIndex));",
-                            "effects.send(request.accepted(raft.log().lastIndex()));"))
+                            "raft.send(request.accepted(lastNewIndex));",
+                            "raft.send(request.accepted(raft.log().lastIndex()));"))
             .shownBy("3.t3.d1.d4.d5.d8.p3.t1.d13.d16.d17.d20.t1.d25.d26");
 
     public static final Mistake OLD_REQUEST_TRUNCATES = Mistake.of(
@@ -159,7 +159,7 @@ public final class Mistakes {
                     "if (message.term() > currentTerm && !(message instanceof PreVote)) {"),
             ofCore(
                     "core.Raft",
-                    "case PreVote request -> effects.send(request.denied(currentTerm));\n            case ForwardedRead",
+                    "case PreVote request -> send(request.denied(currentTerm));\n            case ForwardedRead",
                     "case PreVote ignored -> {}\n            case ForwardedRead"));
 
     public static final Mistake SNAPSHOT_NOT_FORCED = Mistake.of(
@@ -176,7 +176,7 @@ public final class Mistakes {
             "a joint configuration needs a majority of the new members only (one-sided joint quorum)",
             ofCore(
                     "core.Configuration",
-                    "return isJoint() ? Math.min(reached, reachedByMajority(oldVoters, value)) : reached;",
+                    "return isJoint() ? Math.min(reached, reachedByMajorityOf(oldVoters, value)) : reached;",
                     "return reached;"));
 
     public static final Mistake NO_JOINT_CONFIGURATION = Mistake.of(
@@ -197,17 +197,13 @@ public final class Mistakes {
             "a new leader does not complete a joint configuration (stuck-joint)",
             ofCore(
                     "core.MembershipChanges",
-                    "this.awaitedIndex = raft.log().configuration().index();",
-                    "this.awaitedIndex = raft.log().configuration().index();\n"
-                            + "this.awaiting = !raft.configuration().isJoint();"));
+                    "case ELECTED -> leader.hasCommittedInItsTerm(raft);",
+                    "case ELECTED -> leader.hasCommittedInItsTerm(raft) && !raft.configuration().isJoint();"));
 
     public static final Mistake APPLIED_TWICE = Mistake.of(
                     "applied-twice",
                     "a forwarded proposal that arrives twice is applied twice",
-                    ofCore(
-                            "core.Leader",
-                            "if (forwardedOnce.isNew(forwarded.from(), proposal.number())) {",
-                            "if (true) {"))
+                    ofCore("core.Leader", "if (forwardedOnce.isNew(request, proposal.number())) {", "if (true) {"))
             .shownBy("3.t2.d1.d4.d5.d8.d9.d12.p1.c14.d14.d15.d17.d19.d20");
 
     public static final Mistake OLD_TERM_COMMIT = Mistake.of(

@@ -170,6 +170,7 @@ final class ClientRequests<R> {
 
     /** Passes the core's answers on to the waiting requests. */
     void carryOut(Effects effects, long now) {
+        transfer.refuse(effects.refusedTransfers());
         for (Effects.Refused refused : effects.refusals()) {
             switch (refused) {
                 case Effects.Refused.ProposalRefused(long number, var refusal) -> {

@@ -1,5 +1,6 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.core.Effects.RefusedTransfer;
 import io.raftkv.raft.core.Raft;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +13,18 @@ final class PendingTransfer {
      * One request: the requested new leader, or 0 for any; a future for the id of the actual new leader; and the
      * deadline.
      */
-    record Waiting(long target, CompletableFuture<Long> answer, long deadline) {}
+    record Waiting(long target, CompletableFuture<Long> answer, long deadline) {
+
+        private void fail(String reason) {
+            answer.completeExceptionally(new RaftException.TransferFailed(reason));
+        }
+    }
 
     private final Raft raft;
+
+    /** The requests of this turn, which the core may have refused. */
+    private final List<Waiting> asked = new ArrayList<>();
+
     private final List<Waiting> waiting = new ArrayList<>();
 
     PendingTransfer(Raft raft) {
@@ -22,30 +32,33 @@ final class PendingTransfer {
     }
 
     int size() {
-        return waiting.size();
+        return asked.size() + waiting.size();
     }
 
-    /** Adds a request that was passed to the core. Fails it if the core did not start a transfer. */
+    /** Adds a request that was passed to the core. */
     void add(Waiting request) {
-        if (raft.isHandingOver()) {
-            waiting.add(request);
-        } else {
-            request.answer().completeExceptionally(new RaftException.TransferFailed(whyNot(request.target())));
-        }
+        asked.add(request);
     }
 
-    private String whyNot(long target) {
-        if (!raft.isLeader()) {
-            return "this server is not the leader, so it cannot transfer the leadership";
+    /** Fails the requests of this turn that the core has refused. The others wait for the end of the transfer. */
+    void refuse(List<RefusedTransfer> refusals) {
+        for (Waiting request : asked) {
+            refusals.stream()
+                    .filter(refused -> refused.target() == request.target())
+                    .findFirst()
+                    .ifPresentOrElse(refused -> request.fail(describe(refused)), () -> waiting.add(request));
         }
-        if (target == 0) {
-            return "no other voter has answered within an election timeout, so none can take over";
-        }
-        boolean isVoter = raft.configuration().voters().contains(target);
-        return isVoter && target != raft.self()
-                ? "server " + Long.toHexString(target)
-                        + " has not answered within an election timeout, so it cannot take over"
-                : "server " + Long.toHexString(target) + " is not one of the other voters";
+        asked.clear();
+    }
+
+    private static String describe(RefusedTransfer refused) {
+        String target = "server " + Long.toHexString(refused.target());
+        return switch (refused.reason()) {
+            case NOT_LEADER -> "this server is not the leader, so it cannot transfer the leadership";
+            case NO_VOTER_ANSWERS -> "no other voter has answered within an election timeout, so none can take over";
+            case TARGET_IS_SILENT -> target + " has not answered within an election timeout, so it cannot take over";
+            case NOT_ANOTHER_VOTER -> target + " is not one of the other voters";
+        };
     }
 
     /** Answers the requests when the transfer has ended, or when their time is up. */
@@ -53,9 +66,7 @@ final class PendingTransfer {
         waiting.removeIf(next -> {
             boolean late = next.deadline() <= now;
             if (late) {
-                next.answer()
-                        .completeExceptionally(
-                                new RaftException.TransferFailed("no new leader within the request timeout"));
+                next.fail("no new leader within the request timeout");
             }
             return late;
         });
@@ -69,9 +80,7 @@ final class PendingTransfer {
                 if (next.target() == 0 || next.target() == raft.leader()) {
                     next.answer().complete(raft.leader());
                 } else {
-                    next.answer()
-                            .completeExceptionally(new RaftException.TransferFailed(
-                                    "another server became the leader: " + Long.toHexString(raft.leader())));
+                    next.fail("another server became the leader: " + Long.toHexString(raft.leader()));
                 }
             }
             waiting.clear();
@@ -80,11 +89,12 @@ final class PendingTransfer {
 
     /** The node stops. */
     void stop() {
+        waiting.addAll(asked);
         fail("the server stopped");
     }
 
     private void fail(String reason) {
-        waiting.forEach(next -> next.answer().completeExceptionally(new RaftException.TransferFailed(reason)));
+        waiting.forEach(next -> next.fail(reason));
         waiting.clear();
     }
 }

@@ -80,11 +80,10 @@ public final class ThreeServers {
         servers.print("the command is committed");
     }
 
-    /** Passes an input to a server. {@code step} is the whole algorithm; this method carries out its effects. */
+    /** Passes an input to a server. {@code handle} is the whole algorithm; this method carries out its effects. */
     private void give(Raft server, Input input) {
         var effects = new Effects();
-        server.step(now, input, effects);
-        server.replicate(now, effects);
+        server.handle(now, List.of(input), effects);
 
         // A real server writes effects.writes() to its disk here. These disks are perfect and need no time, so messages
         // that must wait until everything is durable can be sent at once.

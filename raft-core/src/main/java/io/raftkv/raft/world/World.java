@@ -136,8 +136,7 @@ public final class World {
     private Effects step(Raft raft, List<Input> inputs) {
         var effects = Effects.followed();
         try {
-            inputs.forEach(input -> raft.step(now, input, effects));
-            raft.replicate(now, effects);
+            raft.handle(now, inputs, effects);
         } finally {
             observer.accept(new Step(raft.self(), inputs, effects));
         }

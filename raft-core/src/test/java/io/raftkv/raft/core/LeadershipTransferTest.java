@@ -2,6 +2,8 @@ package io.raftkv.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.core.Effects.RefusedTransfer;
+import io.raftkv.raft.core.Effects.RefusedTransfer.Reason;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -223,6 +225,21 @@ class LeadershipTransferTest {
         cluster.give(2, new Input.MessageReceived(new TimeoutNow(1, 2, 1)));
         cluster.settle();
         assertThat(cluster.server(2).isLeader()).isTrue();
+    }
+
+    @Test
+    void impossibleTransferIsRefusedWithItsReason() {
+        Solo leader = Solo.leader();
+        assertThat(refusals(Solo.follower(), 2)).containsExactly(new RefusedTransfer(2, Reason.NOT_LEADER));
+        assertThat(refusals(leader, 0)).containsExactly(new RefusedTransfer(0, Reason.NO_VOTER_ANSWERS));
+        leader.acknowledge(2, 1);
+        assertThat(refusals(leader, 1)).containsExactly(new RefusedTransfer(1, Reason.NOT_ANOTHER_VOTER));
+        assertThat(refusals(leader, 3)).containsExactly(new RefusedTransfer(3, Reason.TARGET_IS_SILENT));
+        assertThat(refusals(leader, 2)).isEmpty();
+    }
+
+    private static List<RefusedTransfer> refusals(Solo server, long target) {
+        return server.give(new Input.TransferRequested(target)).refusedTransfers();
     }
 
     /** Server 1, the leader, hands over to server 2, which is not told. */

@@ -49,6 +49,7 @@ class RulesTest {
         assertThat(Solo.follower(1, 1, 1).receive(request).rules())
                 .containsExactly(
                         Rule.HIGHER_TERM,
+                        Rule.RESET_ELECTION_TIMER,
                         Rule.APPEND_ENTRIES_3,
                         Rule.APPEND_ENTRIES_4,
                         Rule.APPEND_ENTRIES_4,
@@ -67,7 +68,7 @@ class RulesTest {
     /** The shortest story for each rule; a rule without one does not compile. */
     private static Effects stepThatApplies(Rule rule) {
         return switch (rule) {
-            case HIGHER_TERM -> Solo.follower(1).receive(heartbeat(2, 0));
+            case HIGHER_TERM, RESET_ELECTION_TIMER -> Solo.follower(1).receive(heartbeat(2, 0));
             case STALE_TERM -> Solo.follower(1, 2).receive(heartbeat(1, 0));
             case ELECTION_TIMEOUT, ASK_BEFORE_ELECTION -> Solo.follower().pass(Duration.ofSeconds(3));
             case PROMISE_VOTE -> Solo.follower().receive(new PreVote(2, 1, 0, LogPosition.ORIGIN));

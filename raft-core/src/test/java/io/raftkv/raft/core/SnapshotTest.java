@@ -292,7 +292,7 @@ class SnapshotTest {
         var solo = Solo.follower(1, 1, 1);
         solo.receive(new AppendEntries(2, 1, 1, new LogPosition(3, 1), List.of(), 2, 0));
         var effects = solo.receive(install(1, 2, 1));
-        assertThat(effects.rules()).containsExactly(Rule.SNAPSHOT_IS_OLD);
+        assertThat(effects.rules()).containsExactly(Rule.RESET_ELECTION_TIMER, Rule.SNAPSHOT_IS_OLD);
         assertThat(effects.writes()).isEmpty();
         assertThat(effects.messagesWhenDurable()).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 1, 0, 2));
         assertThat(solo.raft().log().lastIndex()).isEqualTo(3);

@@ -70,8 +70,7 @@ final class Solo {
 
     Effects give(Input input) {
         var effects = Effects.followed();
-        raft.step(now, input, effects);
-        raft.replicate(now, effects);
+        raft.handle(now, List.of(input), effects);
         return effects;
     }
 

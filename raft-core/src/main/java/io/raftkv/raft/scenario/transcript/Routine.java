@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Routine {
 
-    private static final Set<Rule> RULES = EnumSet.of(Rule.HEARTBEAT, Rule.FOLLOWER_MATCHES);
+    private static final Set<Rule> RULES = EnumSet.of(Rule.HEARTBEAT, Rule.RESET_ELECTION_TIMER, Rule.FOLLOWER_MATCHES);
 
     /** Messages sent as part of the routine. */
     private final Set<Message> messages = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -24,7 +24,7 @@ public final class HalfDeafLeader implements Scenario {
 
                 Here: a leader records when it last heard from each follower. S1 had not heard from a majority for an
                 election timeout, so it stepped down. Its heartbeats ended, and S2 was elected. The guard is
-                Leader#checkQuorum.
+                CheckQuorum#holds.
                 """);
     }
 

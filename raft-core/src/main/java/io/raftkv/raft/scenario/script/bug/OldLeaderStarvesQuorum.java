@@ -33,7 +33,7 @@ public final class OldLeaderStarvesQuorum implements Scenario {
                 hear from a majority does not work. Its followers cannot detect this, but the leader can.
 
                 Here: a leader that has not heard from a majority for an election timeout steps down. Its followers may
-                vote for another server after one more election timeout. The guard is Leader#checkQuorum.
+                vote for another server after one more election timeout. The guard is CheckQuorum#holds.
                 """);
     }
 
