@@ -19,7 +19,10 @@ public final class Mistakes {
     public static final Mistake COUNTS_OWN_COPY_EARLY = Mistake.of(
                     "counts-own-copy-early",
                     "the leader counts its own copy of an entry before it is durable",
-                    ofCore("core.OwnDisk", "newBytes = 0;\n        }", "newBytes = 0;\n matchIndex = lastIndex;\n }"))
+                    ofCore(
+                            "core.OwnDisk",
+                            "newBytes = 0;\n        }",
+                            "newBytes = 0;\n            matchIndex = lastIndex;\n        }"))
             .shownBy("3.t3.d2.d4.d6.d8.d9.d10.w3.d12.p3.d15.d16.x3.s3.t2.d19.d21.d23.d25");
 
     public static final Mistake VOTE_NOT_WRITTEN = Mistake.of(

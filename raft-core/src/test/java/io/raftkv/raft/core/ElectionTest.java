@@ -104,6 +104,36 @@ class ElectionTest {
     }
 
     @Test
+    void preVoteIsRefusedToAServerWhoseLogIsBehind() { // D 9.6
+        Solo voter = Solo.follower(1);
+        voter.pass(Solo.ELECTION_TIMEOUT);
+        assertThat(voter.receive(new PreVote(3, 1, 1, LogPosition.ORIGIN)).messages())
+                .containsExactly(new PreVoteResponse(1, 3, 1, false));
+    }
+
+    @Test
+    void preVoteDoesNotUseUpTheVote() { // D 9.6
+        Solo voter = Solo.follower();
+        voter.receive(new PreVote(2, 1, 0, LogPosition.ORIGIN));
+        assertThat(voter.raft().votedFor()).isZero();
+    }
+
+    @Test
+    void preVoteIsRefusedWhileTheLeaderIsHeard() { // D 9.6
+        var request = new PreVote(3, 1, 1, new LogPosition(1, 1));
+        assertThat(Solo.follower(1).receive(request).messages()).containsExactly(request.denied(1));
+    }
+
+    @Test
+    void preVoteThatIsRefusedDoesNotCount() { // D 9.6
+        Solo server = Solo.follower();
+        server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2));
+        server.receive(new PreVoteResponse(1, 1, 0, true));
+        server.receive(new PreVoteResponse(2, 1, 0, false));
+        assertThat(server.raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+    }
+
+    @Test
     void serverThatReturnsFromAPartitionDoesNotDisturbTheLeader() { // disruptive server, D 4.2.3 and 9.6
         var cluster = Cluster.of(3);
         cluster.elect(1);

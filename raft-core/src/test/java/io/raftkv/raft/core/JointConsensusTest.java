@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.AppliedRules.assertApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -135,7 +136,7 @@ class JointConsensusTest {
         cluster.heal();
         cluster.run(Cluster.ELECTION_TIMEOUT);
         assertThat(cluster.server(1).configuration()).isEqualTo(Configuration.of(1L, 2L, 3L));
-        assertThat(cluster.rules()).contains(Rule.APPEND_ENTRIES_3);
+        assertApplied(cluster.rules(), Rule.APPEND_ENTRIES_3);
     }
 
     // The leader, and those who leave.
@@ -145,7 +146,7 @@ class JointConsensusTest {
         var cluster = Cluster.of(3);
         cluster.elect(1);
         cluster.change(1, new Step.Remove(1));
-        assertThat(cluster.rules()).contains(Rule.LEAVE_CLUSTER);
+        assertApplied(cluster.rules(), Rule.LEAVE_CLUSTER);
         assertThat(cluster.server(1).isLeader()).isFalse();
         long leader = onlyLeader(cluster, 2, 3); // without waiting for an election timeout
         assertThat(cluster.server(leader).currentTerm()).isEqualTo(2);

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.AppliedRules.assertApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.Effects.RefusedTransfer;
@@ -135,7 +136,7 @@ class LeadershipTransferTest {
         assertThat(cluster.server(1).nextDeadline()).isEqualTo(cluster.now() + 1_000_000);
         cluster.advance(Duration.ofMillis(1), 1);
         assertThat(cluster.server(1).isHandingOver()).isFalse();
-        assertThat(cluster.rules()).contains(Rule.END_TRANSFER);
+        assertApplied(cluster.rules(), Rule.END_TRANSFER);
         cluster.propose(1, "x");
         assertThat(cluster.commands(1)).containsExactly("x");
     }

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.AppliedRules.assertApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,7 +48,7 @@ class LeaseReadTest {
         cluster.elect(1);
         cluster.advance(HEARTBEAT, 1);
         cluster.give(1, new Input.ReadRequested(1));
-        assertThat(cluster.rules()).contains(Rule.LEASE_READ);
+        assertApplied(cluster.rules(), Rule.LEASE_READ);
     }
 
     @Test
@@ -57,7 +58,7 @@ class LeaseReadTest {
         cluster.run(Cluster.ELECTION_TIMEOUT);
         cluster.give(1, new Input.ReadRequested(1));
         assertThat(cluster.grantedReads(1)).isEmpty();
-        assertThat(cluster.rules()).contains(Rule.READ_ROUND);
+        assertApplied(cluster.rules(), Rule.READ_ROUND);
     }
 
     // Its end.

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.AppliedRules.assertApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.MembershipChange.Step;
@@ -34,7 +35,7 @@ class MembershipTest {
         assertThat(cluster.server(1).log().commitIndex()).isEqualTo(4);
         cluster.heal();
         cluster.run(Cluster.ELECTION_TIMEOUT);
-        assertThat(cluster.rules()).contains(Rule.KEEP_VOTERS, Rule.CAUGHT_UP);
+        assertApplied(cluster.rules(), Rule.KEEP_VOTERS, Rule.CAUGHT_UP);
         assertThat(cluster.server(2).configuration().voters()).containsExactly(1L, 2L);
         assertThat(cluster.commands(2)).containsExactly("x", "y");
     }

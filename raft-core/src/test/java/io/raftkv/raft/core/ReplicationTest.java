@@ -97,6 +97,37 @@ class ReplicationTest {
     }
 
     @Test
+    void followerRefusesEntriesIfThePreviousEntryHasAnotherTerm() { // P 5.3, Log Matching
+        var raft = follower(1, 1);
+        var effects = step(raft, append(2, 2, entry(3, 3)));
+        assertThat(raft.log().lastIndex()).isEqualTo(2);
+        assertThat(effects.messages()).singleElement().isInstanceOf(AppendEntriesResponse.Rejected.class);
+    }
+
+    @Test
+    void heartbeatIsCheckedAgainstTheLogLikeAnyOtherRequest() { // P 5.3
+        var effects = step(follower(1, 1), append(2, 2));
+        assertThat(effects.messages()).singleElement().isInstanceOf(AppendEntriesResponse.Rejected.class);
+    }
+
+    @Test
+    void followerResetsItsElectionTimerEvenIfItRejectsTheEntries() { // P 5.2
+        var raft = follower(2);
+        long deadline = raft.nextDeadline();
+        step(raft, append(5, 2));
+        assertThat(raft.nextDeadline()).isNotEqualTo(deadline);
+    }
+
+    @Test
+    void halfOfTheServersIsNotAMajority() { // P 5.3
+        var cluster = Cluster.of(4);
+        cluster.elect(1);
+        cluster.isolate(1L, 2L);
+        cluster.propose(1, "x");
+        assertThat(cluster.server(1).log().commitIndex()).isEqualTo(1);
+    }
+
+    @Test
     void followerReplacesItsTailWhereItConflicts() {
         var raft = follower(1, 1, 2, 2);
         var effects = step(raft, append(2, 1, entry(3, 3), entry(4, 3)));

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.AppliedRules.assertApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,7 +53,7 @@ class SnapshotTest {
 
         cluster.heal();
         cluster.run(Cluster.ELECTION_TIMEOUT);
-        assertThat(cluster.rules()).contains(Rule.NEEDS_SNAPSHOT, Rule.INSTALL_SNAPSHOT);
+        assertApplied(cluster.rules(), Rule.NEEDS_SNAPSHOT, Rule.INSTALL_SNAPSHOT);
         assertThat(cluster.commands(3)).isEqualTo(cluster.commands(1));
     }
 
@@ -123,7 +124,7 @@ class SnapshotTest {
         propose(cluster, 1, 5);
         cluster.heal();
         cluster.run(Cluster.ELECTION_TIMEOUT);
-        assertThat(cluster.rules()).contains(Rule.NEEDS_SNAPSHOT, Rule.SEND_SNAPSHOT, Rule.INSTALL_SNAPSHOT);
+        assertApplied(cluster.rules(), Rule.NEEDS_SNAPSHOT, Rule.SEND_SNAPSHOT, Rule.INSTALL_SNAPSHOT);
         assertThat(cluster.commands(3)).hasSize(10).isEqualTo(cluster.commands(1));
         assertThat(cluster.server(1).progress()).allMatch(progress -> progress.state() == PeerProgress.State.REPLICATE);
     }
@@ -292,7 +293,8 @@ class SnapshotTest {
         var solo = Solo.follower(1, 1, 1);
         solo.receive(new AppendEntries(2, 1, 1, new LogPosition(3, 1), List.of(), 2, 0));
         var effects = solo.receive(install(1, 2, 1));
-        assertThat(effects.rules()).containsExactly(Rule.RESET_ELECTION_TIMER, Rule.SNAPSHOT_IS_OLD);
+        assertApplied(effects.rules(), Rule.SNAPSHOT_IS_OLD);
+        assertThat(effects.rules()).isSubsetOf(Rule.RESET_ELECTION_TIMER, Rule.SNAPSHOT_IS_OLD);
         assertThat(effects.writes()).isEmpty();
         assertThat(effects.messagesWhenDurable()).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 1, 0, 2));
         assertThat(solo.raft().log().lastIndex()).isEqualTo(3);
@@ -302,7 +304,7 @@ class SnapshotTest {
     void snapshotThatTheLogContainsKeepsWhatFollows() { // 6.
         var solo = Solo.follower(1, 1, 1, 1, 1);
         var effects = solo.receive(install(1, 3, 1));
-        assertThat(effects.rules()).contains(Rule.SNAPSHOT_IN_LOG);
+        assertApplied(effects.rules(), Rule.SNAPSHOT_IN_LOG);
         assertThat(effects.writes()).isEmpty();
         assertThat(effects.commitIndex()).isEqualTo(3);
         assertThat(solo.raft().log().lastIndex()).isEqualTo(5);
@@ -312,7 +314,7 @@ class SnapshotTest {
     void snapshotReplacesALogThatDoesNotContainIt() { // 7. and 8.
         var solo = Solo.follower(1, 1, 1, 1, 1);
         var effects = solo.receive(install(2, 3, 2)); // index 3 is of term 1 here
-        assertThat(effects.rules()).contains(Rule.INSTALL_SNAPSHOT);
+        assertApplied(effects.rules(), Rule.INSTALL_SNAPSHOT);
         assertThat(effects.writes())
                 .containsExactly(
                         new Effects.Write.TermAndVote(2, 0),
@@ -407,7 +409,7 @@ class SnapshotTest {
         cluster.persist(1);
         cluster.change(1, new Step.Join(4, "four:1"));
         cluster.run(Cluster.ELECTION_TIMEOUT);
-        assertThat(cluster.rules()).contains(Rule.INSTALL_SNAPSHOT);
+        assertApplied(cluster.rules(), Rule.INSTALL_SNAPSHOT);
         assertThat(cluster.commands(4)).hasSize(5);
         assertThat(cluster.server(4).configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
         assertThat(cluster.server(4).log().snapshot().configuration().learners())

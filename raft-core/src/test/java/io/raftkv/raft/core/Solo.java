@@ -16,16 +16,20 @@ final class Solo {
     private final Raft raft;
     private long now;
 
-    private Solo(int size, UnaryOperator<RaftConfig> adjust) {
+    private Solo(int size, UnaryOperator<RaftConfig> adjust, PersistentState state) {
         var configuration =
                 Configuration.of(LongStream.rangeClosed(1, size).boxed().toList());
-        raft = new Raft(
-                adjust.apply(RaftConfig.of(1, configuration)), PersistentState.EMPTY, new SplittableRandom(1), now);
+        raft = new Raft(adjust.apply(RaftConfig.of(1, configuration)), state, new SplittableRandom(1), now);
+    }
+
+    /** One of {@code size} servers without pre-vote, which has just started with this state on its disk. */
+    static Solo started(int size, PersistentState state) {
+        return new Solo(size, config -> config.withElections(RaftConfig.Elections.WITHOUT_PRE_VOTE), state);
     }
 
     /** One of three servers, which has entries of these terms from server 2; the last term is the current one. */
     static Solo follower(long... terms) {
-        var solo = new Solo(3, config -> config);
+        var solo = new Solo(3, config -> config, PersistentState.EMPTY);
         solo.takeEntries(terms);
         return solo;
     }
@@ -37,7 +41,7 @@ final class Solo {
 
     /** One of {@code size} servers, just elected, with a log of entries of these terms before that of its own term. */
     static Solo leader(int size, UnaryOperator<RaftConfig> adjust, long... terms) {
-        var solo = new Solo(size, adjust);
+        var solo = new Solo(size, adjust, PersistentState.EMPTY);
         solo.takeEntries(terms);
         solo.pass(ELECTION_TIMEOUT.multipliedBy(3));
         long term = solo.raft.currentTerm();

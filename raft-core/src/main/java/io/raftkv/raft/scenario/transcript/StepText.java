@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Describes one step of a server in words. */
-final class StepText {
+public final class StepText {
 
     /** How many common entries of two logs are shown before the first difference. */
     private static final int COMMON_ENTRIES_SHOWN = 3;
@@ -28,7 +28,7 @@ final class StepText {
     private StepText() {}
 
     /** Describes an input that is not a message from another server. */
-    static String cause(Input input, Effects effects) {
+    public static String cause(Input input, Effects effects) {
         return switch (input) {
             case Input.MessageReceived(AppendEntriesResponse.Accepted accepted) ->
                 "its own disk has all entries up to " + accepted.matchIndex();

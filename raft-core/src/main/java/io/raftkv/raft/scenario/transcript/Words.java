@@ -31,7 +31,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Describes messages with the paper's names for their fields. */
-final class Words {
+public final class Words {
 
     private static final int LONGEST_TEXT = 30;
 
@@ -44,7 +44,8 @@ final class Words {
         };
     }
 
-    static String of(Message message) {
+    /** The type of a message and its fields, without sender and receiver. */
+    public static String of(Message message) {
         String term = kind(message) + " term=" + message.term();
         return switch (message) {
             case AppendEntries request ->
