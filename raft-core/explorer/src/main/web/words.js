@@ -88,6 +88,7 @@ function describe(action, view) {
         case "s": return `${server} starts again`;
         case "u": return `The connection between ${server} and S${second} is cut`;
         case "j": return `${server} and S${second} are connected again`;
+        case "z": return "Time passes";
         case "w": return `The disk of ${server} becomes slow`;
         case "f": return `The disk of ${server} finishes all writes`;
         case "k": return `${server} takes a snapshot and compacts its log`;

@@ -120,7 +120,7 @@ class PackageDependenciesTest {
             .layer("scenario")
             .definedBy("io.raftkv.raft.scenario..")
             .whereLayer("world")
-            .mayNotBeAccessedByAnyLayer()
+            .mayOnlyBeAccessedByLayers("sim")
             .whereLayer("snapshot")
             .mayOnlyBeAccessedByLayers("storage", "transport", "node", "sim", "scenario")
             .whereLayer("storage")

@@ -9,11 +9,12 @@ package io.raftkv.jepsen.explore;
  * @param reads the number of linearizable reads that clients request
  * @param crashes the number of crashes
  * @param slowDisks how often a disk delays its writes until they are forced
+ * @param heartbeats how often a leader sends heartbeats
  */
-public record Bounds(int servers, int terms, int commands, int reads, int crashes, int slowDisks) {
+public record Bounds(int servers, int terms, int commands, int reads, int crashes, int slowDisks, int heartbeats) {
 
     /** The largest value of all others than {@code servers}. */
-    private static final int MAX = 15;
+    static final int MAX = 15;
 
     /** Checks the values. */
     public Bounds {
@@ -23,6 +24,12 @@ public record Bounds(int servers, int terms, int commands, int reads, int crashe
         require(reads, "reads", 0, MAX);
         require(crashes, "crashes", 0, MAX);
         require(slowDisks, "slow disks", 0, MAX);
+        require(heartbeats, "heartbeats", 0, MAX);
+    }
+
+    /** Bounds without heartbeats. */
+    public Bounds(int servers, int terms, int commands, int reads, int crashes, int slowDisks) {
+        this(servers, terms, commands, reads, crashes, slowDisks, 0);
     }
 
     private static void require(int value, String name, int min, int max) {

@@ -1,44 +1,54 @@
 package io.raftkv.jepsen.explore;
 
+import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.PreVoteResponse;
+import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.world.Action;
 import io.raftkv.raft.world.Run;
 import io.raftkv.raft.world.World;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.NoSuchElementException;
-import java.util.Optional;
+import java.util.Map;
 
 /** Repeats events in the world of the explorer, so that a reader can step through them there. */
 final class ExplorerRun {
 
-    private static final int MAX_ATTEMPTS = 4;
+    /** A message that the way needs was not sent here. Every other exception is the failure that the way leads to. */
+    private static final class NotRepeatable extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** A leader that hears from nobody steps down after fewer timeouts than this. */
+    private static final int MAX_TIMEOUTS = 8;
 
     private final Renamings renamings;
     private final Run run;
     private final List<Action> actions = new ArrayList<>();
+    private final Map<Long, Long> heardFromLeader = new HashMap<>();
 
-    private ExplorerRun(int servers) {
+    private ExplorerRun(int servers, RaftConfig.Elections elections) {
         this.renamings = new Renamings(servers);
-        this.run = new Run(servers, step -> {});
+        this.run = new Run(servers, elections, step -> {});
     }
 
     /**
-     * The run as the explorer's address contains it. Empty if the same events break no guarantee there: a clock of the
-     * explorer does not always let an election begin.
+     * The run as the explorer's address contains it. Empty if the same events break no guarantee there,
+     * where all servers share one clock.
      */
-    static String of(int servers, List<StateSpace.Happened> way) {
-        var repeated = new ExplorerRun(servers);
+    static String of(int servers, RaftConfig.Elections elections, List<StateSpace.Happened> way) {
+        var repeated = new ExplorerRun(servers, elections);
         try {
             for (var event : way) {
                 repeated.happen(event.server(), event.event());
             }
-        } catch (IllegalArgumentException | NoSuchElementException impossible) {
+        } catch (NotRepeatable impossible) {
             return "";
-        } catch (IllegalStateException broken) {
+        } catch (RuntimeException | AssertionError | StackOverflowError broken) {
             return servers + "."
                     + String.join(
                             ".", repeated.actions.stream().map(Action::text).toList());
@@ -53,11 +63,21 @@ final class ExplorerRun {
 
     private void happen(long server, Event event) {
         switch (event) {
-            case Event.Receive(Message message) -> act(new Action.Duplicate(find(message)));
+            case Event.Receive(Message message) -> {
+                if (message instanceof RequestVote) {
+                    endTrust(server);
+                }
+                act(new Action.Duplicate(find(message)));
+                if (message instanceof AppendEntries) {
+                    heardFromLeader.put(server, run.world().now());
+                }
+            }
             case Event.Timeout() -> act(new Action.Timeout(server));
             case Event.Stand(int voter) -> stand(server, voter);
             case Event.Silence() -> {
-                while (run.world().server(server).raft().isLeader()) {
+                for (int i = 0;
+                        i < MAX_TIMEOUTS && run.world().server(server).raft().isLeader();
+                        i++) {
                     act(new Action.Timeout(server));
                 }
             }
@@ -70,15 +90,21 @@ final class ExplorerRun {
         }
     }
 
-    /** Until the time has passed in which the other server still protects its leader, it does not answer. */
     private void stand(long server, int voter) {
-        Optional<Long> answer = Optional.empty();
-        for (int attempt = 0; attempt < MAX_ATTEMPTS && answer.isEmpty(); attempt++) {
-            act(new Action.Timeout(server));
-            act(new Action.Deliver(last(PreVote.class, server, voter).orElseThrow()));
-            answer = last(PreVoteResponse.class, voter, server);
+        act(new Action.Timeout(server));
+        endTrust(voter);
+        act(new Action.Deliver(last(PreVote.class, server, voter)));
+        act(new Action.Deliver(last(PreVoteResponse.class, voter, server)));
+    }
+
+    /** A server ignores candidates for an election timeout after it has heard from a leader. */
+    private void endTrust(long voter) {
+        Long heard = heardFromLeader.remove(voter);
+        long timeout =
+                run.world().server(voter).raft().config().electionTimeout().toNanos();
+        if (heard != null && run.world().now() - heard < timeout) {
+            act(new Action.Wait(Math.ceilDiv(heard + timeout - run.world().now(), 1_000_000)));
         }
-        act(new Action.Deliver(answer.orElseThrow()));
     }
 
     /** The newest message that reads the same. */
@@ -87,16 +113,17 @@ final class ExplorerRun {
         return run.world().messages().stream()
                 .filter(sent -> sent.message().toString().equals(text))
                 .max(Comparator.comparingLong(World.Sent::number))
-                .orElseThrow(() -> new IllegalArgumentException("not on its way: " + text))
+                .orElseThrow(NotRepeatable::new)
                 .number();
     }
 
-    private Optional<Long> last(Class<? extends Message> kind, long from, long to) {
+    private long last(Class<? extends Message> kind, long from, long to) {
         return run.world().messages().stream()
                 .filter(sent -> kind.isInstance(sent.message())
                         && sent.message().from() == from
                         && sent.message().to() == to)
                 .map(World.Sent::number)
-                .max(Comparator.naturalOrder());
+                .max(Comparator.naturalOrder())
+                .orElseThrow(NotRepeatable::new);
     }
 }

@@ -2,19 +2,29 @@ package io.raftkv.jepsen.explore;
 
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.RaftConfig;
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes objects by everything that they contain, private fields included. So the core needs no method for this, and no
  * part of a state can be forgotten. Each object gets one hash for each of the {@link Renamings}.
+ * <p>The fields of the JDK's classes cannot be read. Its values and containers count by their content; its other objects,
+ * such as loggers, do not count.
  *
  * <p>All times are the same, because a {@link LoneServer} sees to it that a timer can always run out.
  */
@@ -32,6 +42,9 @@ final class Fingerprints {
 
     private final Renamings renamings;
 
+    /** The objects whose fields are being hashed. A field may refer back to one of them. */
+    private final List<Object> enclosing = new ArrayList<>();
+
     Fingerprints(Renamings renamings) {
         this.renamings = renamings;
     }
@@ -44,8 +57,7 @@ final class Fingerprints {
                         || field.getType() == RaftConfig.class
                         || field.getType() == Effects.class // of the last step, not part of the state
                         || field.getType() == RandomGenerator.class;
-                if (!isConstant) {
-                    field.setAccessible(true);
+                if (!isConstant && field.trySetAccessible()) {
                     fields.add(field);
                 }
             }
@@ -85,11 +97,11 @@ final class Fingerprints {
         }
     }
 
-    private void add(Object value, long[] hashes) {
+    private void add(@Nullable Object value, long[] hashes) {
         switch (value) {
             case null -> addConstant(-1, hashes);
-            case Long number -> addNumber(number, hashes);
-            case Number number -> addConstant(number.longValue(), hashes);
+            case Number number -> addNumber(number.longValue(), hashes);
+            case Record fields -> addFields(fields, hashes);
             case Boolean bool -> addConstant(bool ? 1 : 0, hashes);
             case Enum<?> constant -> addConstant(constant.name().hashCode(), hashes);
             case String text -> text.chars().forEach(c -> addConstant(c, hashes));
@@ -117,13 +129,31 @@ final class Fingerprints {
                     }
                 }
             }
+            case Optional<?> optional -> add(optional.orElse(null), hashes);
+            case OptionalLong optional -> addNumber(optional.orElse(-1), hashes);
+            case OptionalInt optional -> addNumber(optional.orElse(-1), hashes);
+            case AtomicReference<?> reference -> add(reference.get(), hashes);
+            case AtomicBoolean bool -> add(bool.get(), hashes);
+            case Character letter -> addConstant(letter, hashes);
+            case BitSet bits -> bits.stream().forEach(bit -> addNumber(bit, hashes));
+            case Object array
+            when array.getClass().isArray() -> {
+                for (int i = 0; i < Array.getLength(array); i++) {
+                    add(Array.get(array, i), hashes);
+                }
+            }
             default -> addFields(value, hashes);
         }
     }
 
     /** Configurations list their members by id. This order means nothing after a renaming. */
     private boolean isOfIds(Collection<?> list) {
-        return !list.isEmpty() && list.stream().allMatch(element -> element instanceof Long id && renamings.isId(id));
+        for (Object element : list) {
+            if (!(element instanceof Long id && renamings.isId(id))) {
+                return false;
+            }
+        }
+        return !list.isEmpty();
     }
 
     private void addUnordered(Collection<?> elements, long[] hashes) {
@@ -141,6 +171,12 @@ final class Fingerprints {
 
     private void addFields(Object value, long[] hashes) {
         addConstant(value.getClass().getName().hashCode(), hashes);
+        for (Object outer : enclosing) {
+            if (outer == value) {
+                return;
+            }
+        }
+        enclosing.add(value);
         try {
             for (Field field : FIELDS.get(value.getClass())) {
                 if (field.getType() == long.class) {
@@ -152,5 +188,6 @@ final class Fingerprints {
         } catch (IllegalAccessException impossible) {
             throw new IllegalStateException("a field was made accessible, but is not", impossible);
         }
+        enclosing.removeLast();
     }
 }

@@ -1,12 +1,11 @@
 package io.raftkv.jepsen.explore;
 
-import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Proposal;
+import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.world.ModelServer;
-import io.raftkv.raft.world.Run;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,15 +24,23 @@ final class LoneServer {
     /** Far from all other numbers in the core, so that a number shows that it is a time. */
     static final long BEGINNING = Duration.ofSeconds(1000).toNanos();
 
+    /** Far more than one event needs. */
+    private static final int MAX_STEPS = 1000;
+
     /** The longest election timeouts, always. */
     private static final RandomGenerator LONGEST = new RandomGenerator() {
         @Override
         public long nextLong() {
-            throw new UnsupportedOperationException("the core draws only below a bound");
+            throw new UnsupportedOperationException("draw the election timeout with nextLong(bound)");
         }
 
         @Override
         public long nextLong(long bound) {
+            return bound - 1;
+        }
+
+        @Override
+        public long nextLong(long origin, long bound) {
             return bound - 1;
         }
     };
@@ -44,8 +51,8 @@ final class LoneServer {
     private long now = BEGINNING;
 
     /** A server that has never run. */
-    LoneServer(long self, Configuration cluster) {
-        this.server = new ModelServer(Run.configOf(self, cluster), LONGEST, now);
+    LoneServer(RaftConfig config) {
+        this.server = new ModelServer(config, LONGEST, now);
         waitForTimer();
     }
 
@@ -106,12 +113,14 @@ final class LoneServer {
     /** Handles these inputs, and what the server hears from itself and from its disk because of them. */
     private void stepAll(List<Input> inputs) {
         var waiting = new ArrayDeque<>(inputs);
-        while (!waiting.isEmpty()) {
+        for (int steps = 0; !waiting.isEmpty(); steps++) {
+            if (steps > MAX_STEPS) {
+                throw new IllegalStateException("server " + server.id() + " never stops sending messages to itself");
+            }
             var effects = new Effects();
-            server.raft().step(now, waiting.remove(), effects);
-            server.raft().replicate(now, effects);
+            server.raft().handle(now, List.of(waiting.remove()), effects);
             List<Message> durableNow = server.write(effects);
-            sent.addAll(effects.messages());
+            waiting.addAll(inputs(effects.messages()));
             waiting.addAll(inputs(durableNow));
             effects.entriesToRead()
                     .forEach(request -> waiting.add(
@@ -126,8 +135,10 @@ final class LoneServer {
         for (Message message : messages) {
             if (message.to() == server.id()) {
                 own.add(new Input.MessageReceived(message));
-            } else {
+            } else if (server.raft().configuration().voters().contains(message.to())) {
                 sent.add(message);
+            } else {
+                throw new IllegalStateException("there is no server " + message.to() + " to receive " + message);
             }
         }
         return own;

@@ -1,7 +1,6 @@
 package io.raftkv.jepsen.explore;
 
 import java.util.Arrays;
-import java.util.stream.IntStream;
 
 /**
  * The messages that were sent. Each of them may arrive at any time and any number of times, or never. So it makes no
@@ -38,13 +37,18 @@ final class Network {
 
     /** This network with one more message, or without one. */
     Network changed(int receiver, int message, long[] itsHashes) {
-        boolean isAdded = !contains(receiver, message);
-        var own = Arrays.stream(byReceiver[receiver]);
+        int[] old = byReceiver[receiver];
+        int found = Arrays.binarySearch(old, message);
+        boolean isAdded = found < 0;
+        int[] own = Arrays.copyOf(old, old.length + (isAdded ? 1 : -1));
+        if (isAdded) {
+            own[old.length] = message;
+            Arrays.sort(own);
+        } else {
+            System.arraycopy(old, found + 1, own, found, own.length - found);
+        }
         int[][] changed = byReceiver.clone();
-        changed[receiver] = (isAdded
-                        ? IntStream.concat(own, IntStream.of(message)).sorted()
-                        : own.filter(other -> other != message))
-                .toArray();
+        changed[receiver] = own;
         var sums = hashes.clone();
         for (int renaming = 0; renaming < sums.length; renaming++) {
             long hash = Fingerprints.mix(itsHashes[renaming]);

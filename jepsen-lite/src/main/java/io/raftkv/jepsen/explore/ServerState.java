@@ -3,11 +3,13 @@ package io.raftkv.jepsen.explore;
 import io.raftkv.raft.core.AppendEntriesResponse;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.world.ModelServer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -23,13 +25,16 @@ final class ServerState {
      * @param next the state after it; the same object if nothing changes
      * @param sent the numbers of the messages that it causes
      * @param grantedReads the reads that it allows
+     * @param makesHistory whether {@link Histories} must check it
      * @param failure why the server stops, because it finds out by itself that a guarantee is broken; null if it does not
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Transition(
+            Event event,
             ServerState next,
             int[] sent,
             List<Effects.GrantedRead> grantedReads,
+            boolean makesHistory,
             @Nullable String failure) {
 
         boolean changesNothing(ServerState before) {
@@ -50,6 +55,7 @@ final class ServerState {
     private final boolean isCandidate;
     private final long commitIndex;
     private final List<LogEntry> log;
+    private final List<LogPosition> durable = new ArrayList<>(List.of(LogPosition.ORIGIN));
 
     private final Map<Event, Transition> transitions = new HashMap<>();
     private Transition[] byMessage = new Transition[16];
@@ -72,6 +78,7 @@ final class ServerState {
         this.isCandidate = isRunning && server.raft().role() == RoleName.CANDIDATE;
         this.commitIndex = isRunning ? server.raft().log().commitIndex() : 0;
         this.log = List.copyOf(server.written().log());
+        server.durable().log().forEach(entry -> durable.add(entry.position()));
     }
 
     long self() {
@@ -109,8 +116,17 @@ final class ServerState {
         return term;
     }
 
+    long votedFor() {
+        return votedFor;
+    }
+
     long commitIndex() {
         return commitIndex;
+    }
+
+    /** The positions that would be in its log after a crash, from the origin on. */
+    List<LogPosition> durable() {
+        return durable;
     }
 
     /** Everything that it has written, durable or not. */
@@ -123,18 +139,19 @@ final class ServerState {
      * whether it can still arrive.
      *
      * @param number the message's number
+     * @param states asks the core, because a core with a mistake may act on a message that it should ignore
      */
-    boolean isPast(int number, Message message) {
+    boolean isPast(int number, Message message, ServerStates states) {
         if (number >= known.length) {
             known = Arrays.copyOf(known, Math.max(number + 1, known.length * 2));
         }
         if (known[number] == 0) {
-            known[number] = (byte) (isPast(message) ? 1 : 2);
+            known[number] = (byte) (shouldIgnore(message) && states.ignores(this, number) ? 1 : 2);
         }
         return known[number] == 1;
     }
 
-    private boolean isPast(Message message) {
+    private boolean shouldIgnore(Message message) {
         if (isSlow || message.term() > term) {
             return false; // a crash may take back what was not forced
         }

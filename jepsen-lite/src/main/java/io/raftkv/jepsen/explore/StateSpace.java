@@ -1,12 +1,15 @@
 package io.raftkv.jepsen.explore;
 
+import io.raftkv.jepsen.explore.Histories.History;
 import io.raftkv.jepsen.explore.ServerState.Transition;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.PreVote;
+import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.world.GuaranteeBroken;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Visits every state that a cluster can reach within {@link Bounds}, nearest first, until a guarantee is broken. So the
  * way to a broken guarantee is the shortest that there is.
  *
- * <p>Messages can be lost, repeated, delayed, and overtake each other without a limit. Two things are simpler than in a
- * real cluster: a pre-vote and its answer take no time, and leaders send no heartbeats, which would only repeat what can
- * still arrive.
+ * <p>Messages can be lost, repeated, delayed, and overtake each other without a limit. One thing is simpler than in a
+ * real cluster: a pre-vote and its answer take no time.
  */
 public final class StateSpace {
 
@@ -47,42 +49,76 @@ public final class StateSpace {
     /** What has happened last. */
     private record Step(@Nullable Step previous, Happened happened) {}
 
-    /** A history with its hashes. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Remembered(History history, long[] hashes) {}
-
     /** A state of the cluster. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Node(
             ServerState[] servers,
             Network network,
-            Remembered history,
+            History history,
             int used,
             @Nullable Step last) {}
 
-    /** Counts one command, crash or slow disk in {@link Node#used}. */
+    private static final String OWN_CHECK = "A server's own check";
+
+    /** Several times as many states as one election after a few crashes needs. */
+    private static final int MAX_STATES_AHEAD = 200_000;
+
+    /** Counts one command, crash, slow disk or heartbeat in {@link Node#used}. */
     private static final int COMMAND = 1;
 
     private static final int CRASH = 1 << 8;
     private static final int SLOW_DISK = 1 << 16;
+    private static final int HEARTBEAT = 1 << 24;
 
     private final Bounds bounds;
+    private final RaftConfig.Elections elections;
     private final Renamings renamings;
-    private final Fingerprints fingerprints;
+
     private final Messages messages;
     private final ServerStates states;
-    private final Map<History, Remembered> histories = new HashMap<>();
+    private final Histories histories;
     private final VisitedStates visited = new VisitedStates();
     private List<Node> next = new ArrayList<>();
     private @Nullable Violation violation;
+    private boolean looksAhead;
 
     /** A search within these bounds. */
     public StateSpace(Bounds bounds) {
+        this(bounds, RaftConfig.Elections.WITH_PRE_VOTE);
+    }
+
+    /** A search within these bounds, with or without pre-vote. */
+    public StateSpace(Bounds bounds, RaftConfig.Elections elections) {
+        this.elections = elections;
         this.bounds = bounds;
         this.renamings = new Renamings(bounds.servers());
-        this.fingerprints = new Fingerprints(renamings);
+        var fingerprints = new Fingerprints(renamings);
         this.messages = new Messages(renamings, fingerprints);
-        this.states = new ServerStates(renamings, fingerprints, messages);
+        this.states = new ServerStates(renamings, fingerprints, messages, elections);
+        this.histories = new Histories(fingerprints);
+    }
+
+    /** A search with other bounds that shares what {@code outer} has learned about the core. */
+    private StateSpace(StateSpace outer, Bounds bounds) {
+        this.bounds = bounds;
+        this.elections = outer.elections;
+        this.renamings = outer.renamings;
+        this.messages = outer.messages;
+        this.states = outer.states;
+        this.histories = outer.histories;
+    }
+
+    /**
+     * Lets this search leave its bounds when a server could be elected without a committed entry: it then searches from
+     * that state alone for the crashes and the election that lose the entry. This finds the paper's Figure 8 within
+     * three terms, and an early acknowledgement within one. The way is the shortest to that state and the shortest from
+     * there, but a shorter one may exist.
+     *
+     * @return this search
+     */
+    public StateSpace lookingAhead() {
+        looksAhead = true;
+        return this;
     }
 
     /**
@@ -91,17 +127,27 @@ public final class StateSpace {
      * @param goesOn is told the progress after each step, and ends the search by answering false
      */
     public Optional<Violation> search(Predicate<Progress> goesOn) {
+        return search(Duration.ofNanos(Long.MAX_VALUE), goesOn);
+    }
+
+    /** The same, but ends in the middle of a step when the time is up. */
+    public Optional<Violation> search(Duration within, Predicate<Progress> goesOn) {
         long start = System.nanoTime();
-        var servers = renamings.ids().stream().map(states::start).toArray(ServerState[]::new);
-        visit(new Node(servers, Network.empty(bounds.servers(), renamings.count()), remember(History.NONE), 0, null));
+        try {
+            var servers = renamings.ids().stream().map(states::start).toArray(ServerState[]::new);
+            visit(new Node(servers, Network.empty(bounds.servers(), renamings.count()), histories.empty(), 0, null));
+        } catch (RuntimeException failure) {
+            return Optional.of(new Violation(
+                    OWN_CHECK, renamings.inShort(ServerStates.describe(failure)), List.of("a server starts"), ""));
+        }
         boolean isWanted = true;
         for (int steps = 1; isWanted && !next.isEmpty(); steps++) {
             var current = next;
             next = new ArrayList<>();
             for (Node node : current) {
                 expand(node);
-                if (violation != null) {
-                    return Optional.of(violation);
+                if (violation != null || System.nanoTime() - start > within.toNanos()) {
+                    return Optional.ofNullable(violation);
                 }
             }
             var elapsed = Duration.ofNanos(System.nanoTime() - start);
@@ -111,22 +157,25 @@ public final class StateSpace {
     }
 
     private void expand(Node node) {
+        for (int position = 0; position < node.servers().length; position++) {
+            if (!node.servers()[position].isRunning()) {
+                // To the others, a server that stays down looks like one that restarts at once and receives nothing.
+                happen(node, position, new Event.Restart(), 0);
+                return;
+            }
+        }
         for (int position = 0; position < node.servers().length && violation == null; position++) {
             var server = node.servers()[position];
-            if (!server.isRunning()) {
-                happen(node, position, new Event.Restart(), 0);
-                continue;
-            }
+
             for (int message : node.network().to(position)) {
-                follow(
-                        node,
-                        position,
-                        new Event.Receive(messages.get(message)),
-                        states.afterMessage(server, message),
-                        0);
+                var transition = states.afterMessage(server, message);
+                follow(node, position, transition.event(), transition, 0);
             }
             if (server.isLeader()) {
                 happen(node, position, new Event.Silence(), 0);
+                if (node.used() >> 24 < bounds.heartbeats()) {
+                    happen(node, position, new Event.Timeout(), HEARTBEAT);
+                }
             } else {
                 stand(node, position);
             }
@@ -134,7 +183,7 @@ public final class StateSpace {
             if (commands < bounds.commands()) {
                 happen(node, position, new Event.Propose(commands + 1), COMMAND);
             }
-            int reads = node.history().history().committedBeforeRead().size();
+            int reads = node.history().committedBeforeRead().size();
             if (reads < bounds.reads()) {
                 happen(node, position, new Event.Read(reads + 1), 0);
             }
@@ -143,7 +192,7 @@ public final class StateSpace {
             }
             if (server.isSlow()) {
                 happen(node, position, new Event.Force(), 0);
-            } else if (node.used() >> 16 < bounds.slowDisks()) {
+            } else if ((node.used() >> 16 & 0xff) < bounds.slowDisks()) {
                 happen(node, position, new Event.SlowDisk(), SLOW_DISK);
             }
         }
@@ -153,36 +202,33 @@ public final class StateSpace {
         follow(node, position, event, states.after(node.servers()[position], event), use);
     }
 
-    /** A timer runs out, and one of the other servers answers at once whether it would vote. */
+    /** A timer runs out. If the server asks for pre-votes, one of the others answers at once. */
     private void stand(Node node, int position) {
         var asking = states.after(node.servers()[position], new Event.Timeout());
         if (hasFailed(node, position, new Event.Timeout(), asking)) {
             return;
         }
+        if (asking.sent().length == 0 || !(messages.get(asking.sent()[0]) instanceof PreVote)) {
+            follow(node, position, asking.event(), asking, 0);
+            return;
+        }
         for (int request : asking.sent()) {
             int voter = messages.receiver(request);
-            if (node.servers()[voter].isRunning()) {
-                var asked = states.afterMessage(node.servers()[voter], request);
-                if (hasFailed(node, position, new Event.Stand(voter + 1), asked)) {
-                    return;
-                }
-                var servers = node.servers().clone();
-                servers[voter] = asked.next();
-                servers[position] = asking.next();
-                var before = new Node(servers, node.network(), node.history(), node.used(), node.last());
-                for (int response : asked.sent()) {
-                    follow(
-                            before,
-                            position,
-                            new Event.Stand(voter + 1),
-                            states.afterMessage(asking.next(), response),
-                            0);
-                }
+
+            var asked = states.afterMessage(node.servers()[voter], request);
+            if (hasFailed(node, position, new Event.Stand(voter + 1), asked)) {
+                return;
+            }
+            var servers = node.servers().clone();
+            servers[voter] = asked.next();
+            servers[position] = asking.next();
+            var before = new Node(servers, node.network(), node.history(), node.used(), node.last());
+            for (int response : asked.sent()) {
+                follow(before, position, new Event.Stand(voter + 1), states.afterMessage(asking.next(), response), 0);
             }
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // only saves a search for a history that has not changed
     private void follow(Node node, int position, Event event, Transition transition, int use) {
         var before = node.servers()[position];
         if (hasFailed(node, position, event, transition)
@@ -193,42 +239,43 @@ public final class StateSpace {
         var servers = node.servers().clone();
         servers[position] = transition.next();
         try {
-            var known = node.history().history();
-            var history = (event instanceof Event.Read ? known.afterReadRequest() : known)
-                    .after(before, transition.next(), transition.grantedReads(), servers);
             visit(new Node(
                     servers,
                     send(node.network(), position, transition, servers),
-                    history == known ? node.history() : remember(history),
+                    histories.after(node.history(), before, transition),
                     node.used() + use,
                     new Step(node.last(), new Happened(position + 1, event))));
         } catch (GuaranteeBroken broken) {
             fail(node, position, event, broken.guarantee(), broken.what());
+        } catch (IndexOutOfBoundsException unknown) {
+            fail(
+                    node,
+                    position,
+                    event,
+                    OWN_CHECK,
+                    "it commits an entry that it has not written, or serves an unknown read");
         }
     }
 
     /** Whether the server has found out by itself that a guarantee is broken. */
     private boolean hasFailed(Node node, int position, Event event, Transition transition) {
         if (transition.failure() != null) {
-            fail(node, position, event, "A server's own check", transition.failure());
+            fail(node, position, event, OWN_CHECK, transition.failure());
         }
         return transition.failure() != null;
-    }
-
-    private Remembered remember(History history) {
-        return histories.computeIfAbsent(history, unseen -> new Remembered(unseen, fingerprints.of(unseen)));
     }
 
     private Network send(Network before, int position, Transition transition, ServerState[] servers) {
         var network = before;
         for (int message : before.to(position)) {
-            if (servers[position].isPast(message, messages.get(message))) {
+            if (servers[position].isPast(message, messages.get(message), states)) {
                 network = network.changed(position, message, messages.hashes(message));
             }
         }
         for (int message : transition.sent()) {
             int receiver = messages.receiver(message);
-            if (!network.contains(receiver, message) && !servers[receiver].isPast(message, messages.get(message))) {
+            if (!network.contains(receiver, message)
+                    && !servers[receiver].isPast(message, messages.get(message), states)) {
                 network = network.changed(receiver, message, messages.hashes(message));
             }
         }
@@ -238,7 +285,44 @@ public final class StateSpace {
     private void visit(Node node) {
         if (visited.add(hash(node))) {
             next.add(node);
+            if (looksAhead && violation == null && endangersCommittedEntry(node)) {
+                lookAhead(node);
+            }
         }
+    }
+
+    /** Whether, if all servers crashed now, a majority would vote for one that lacks a committed entry (P 5.4.1). */
+    private static boolean endangersCommittedEntry(Node node) {
+        LogPosition committed = node.history().figure3().lastCommitted();
+        for (ServerState candidate : node.servers()) {
+            int votes = 0;
+            for (ServerState voter : node.servers()) {
+                votes += candidate
+                                .durable()
+                                .getLast()
+                                .isAtLeastAsUpToDateAs(voter.durable().getLast())
+                        ? 1
+                        : 0;
+            }
+            if (votes > node.servers().length / 2 && !candidate.durable().contains(committed)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void lookAhead(Node node) {
+        looksAhead = false; // if this core cannot win that election, it would fail in thousands of similar states too
+        int slow =
+                (int) Arrays.stream(node.servers()).filter(ServerState::isSlow).count();
+        var ahead = new StateSpace(
+                this, new Bounds(bounds.servers(), Math.min(bounds.terms() + 1, Bounds.MAX), 0, 0, slow, 0));
+        ahead.visit(new Node(
+                node.servers(), Network.empty(bounds.servers(), renamings.count()), node.history(), 0, node.last()));
+        for (int i = 0; i < ahead.next.size() && ahead.next.size() < MAX_STATES_AHEAD && ahead.violation == null; i++) {
+            ahead.expand(ahead.next.get(i));
+        }
+        violation = ahead.violation;
     }
 
     /** The same for states that differ only in the names of the servers. */
@@ -267,6 +351,6 @@ public final class StateSpace {
                         .map(happened -> "server " + happened.server() + " "
                                 + renamings.inShort(happened.event().text()))
                         .toList(),
-                ExplorerRun.of(bounds.servers(), way));
+                ExplorerRun.of(bounds.servers(), elections, way));
     }
 }

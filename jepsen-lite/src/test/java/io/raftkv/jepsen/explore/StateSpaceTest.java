@@ -2,6 +2,7 @@ package io.raftkv.jepsen.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.core.RaftConfig.Elections;
 import io.raftkv.raft.mistake.ChangedProgram;
 import io.raftkv.raft.mistake.Mistake;
 import io.raftkv.raft.mistake.Mistakes;
@@ -54,7 +55,8 @@ class StateSpaceTest {
     void serversWithExchangedNamesMakeNoOtherState() {
         var renamings = new Renamings(3);
         var fingerprints = new Fingerprints(renamings);
-        var states = new ServerStates(renamings, fingerprints, new Messages(renamings, fingerprints));
+        var states = new ServerStates(
+                renamings, fingerprints, new Messages(renamings, fingerprints), Elections.WITH_PRE_VOTE);
 
         var first =
                 states.after(states.start(renamings.id(0)), new Event.Timeout()).next();

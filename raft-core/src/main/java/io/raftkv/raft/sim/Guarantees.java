@@ -1,19 +1,18 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Raft;
-import java.nio.ByteBuffer;
+import io.raftkv.raft.world.Figure3;
+import io.raftkv.raft.world.GuaranteeBroken;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /**
- * Checks the five guarantees of the paper's Figure 3 on the servers of a simulation, after each of their events. Each
+ * Checks the five guarantees of {@link Figure3} on the servers of a simulation, after each of their events. Each
  * check examines only what has changed on that server since the last one.
  */
 public final class Guarantees {
@@ -27,18 +26,6 @@ public final class Guarantees {
         }
     }
 
-    /** What identifies an entry: its content and the term of the previous entry. */
-    private record Identity(long previousTerm, long proposer, long proposal, ByteBuffer payload) {
-        @Override
-        public String toString() {
-            var bytes = new byte[Math.min(payload.remaining(), 32)];
-            payload.get(payload.position(), bytes);
-            return "command " + proposal + " of server " + proposer + " after term " + previousTerm + " ("
-                    + payload.remaining() + " bytes: " + HexFormat.of().formatHex(bytes)
-                    + (bytes.length < payload.remaining() ? "…)" : ")");
-        }
-    }
-
     /** A server's state at its last check. */
     private static final class Seen {
         private List<LogPosition> termRuns = List.of();
@@ -49,17 +36,7 @@ public final class Guarantees {
     }
 
     private final Map<Long, Seen> servers = new HashMap<>();
-    private final Map<Long, Long> leaderOfTerm = new HashMap<>();
-    private final Map<LogPosition, Identity> entries = new HashMap<>();
-
-    /** For each committed index, the term of the entry there, starting with index 1. */
-    private final List<Long> committedTerms = new ArrayList<>();
-
-    /** For each term in which an entry was committed, the last committed position. */
-    private final NavigableMap<Long, LogPosition> committedInTerm = new TreeMap<>();
-
-    /** For each index that a state machine has applied, the entry. */
-    private final Map<Long, LogEntry> applied = new HashMap<>();
+    private final Figure3 figure3 = new Figure3();
 
     /** The server has restarted, so its memory is lost. */
     public void restarted(long server) {
@@ -72,128 +49,62 @@ public final class Guarantees {
      * @throws Broken if a guarantee is violated
      */
     public void check(Raft raft) {
-        Seen seen = servers.computeIfAbsent(raft.self(), server -> new Seen());
-        checkElectionSafety(raft);
-        List<LogPosition> termRuns = raft.log().termRuns();
-        if (raft.log().lastIndex() != seen.lastIndex || !termRuns.equals(seen.termRuns)) {
-            long common = Math.min(
-                    raft.log().lastIndex(), commonPrefix(seen, raft.log().firstIndex(), termRuns));
-            checkLeaderAppendOnly(raft, seen, common);
-            checkLogMatching(raft, common);
-            seen.termRuns = termRuns;
-            seen.firstIndex = raft.log().firstIndex();
-            seen.lastIndex = raft.log().lastIndex();
-        }
-        if (raft.log().commitIndex() != seen.commitIndex) {
-            checkCommitted(raft, seen.commitIndex);
-            seen.commitIndex = raft.log().commitIndex();
-        }
-        if (raft.isLeader() && seen.leaderOfTerm != raft.currentTerm()) {
-            checkLeaderCompleteness(raft);
-        }
-        seen.leaderOfTerm = raft.isLeader() ? raft.currentTerm() : 0;
-    }
-
-    /** At most one leader can be elected in a given term. */
-    private void checkElectionSafety(Raft raft) {
-        if (raft.isLeader()) {
-            Long other = leaderOfTerm.putIfAbsent(raft.currentTerm(), raft.self());
-            if (other != null && other != raft.self()) {
-                throw new Broken(
-                        "Election Safety",
-                        "term " + raft.currentTerm() + " has two leaders: " + other + " and " + raft.self());
-            }
-        }
-    }
-
-    /** A leader never overwrites or deletes entries in its log; it only appends new entries. */
-    private static void checkLeaderAppendOnly(Raft raft, Seen seen, long common) {
-        if (raft.isLeader() && seen.leaderOfTerm == raft.currentTerm() && common < seen.lastIndex) {
-            throw new Broken(
-                    "Leader Append-Only",
-                    "server " + raft.self() + ", leader of term " + raft.currentTerm() + ", changed its log from index "
-                            + (common + 1) + " to " + seen.lastIndex);
-        }
+        translating(() -> report(raft.self(), raft.currentTerm(), raft.isLeader(), raft.log()));
     }
 
     /**
-     * If two logs contain an entry with the same index and term, then the logs are identical in all entries up through
-     * the given index. It is enough to check that equal positions have equal contents and equal predecessors.
-     */
-    private void checkLogMatching(Raft raft, long common) {
-        for (long index = common + 1; index <= raft.log().lastIndex(); index++) {
-            if (raft.log().isInMemory(index)) {
-                LogEntry entry = raft.log().entries(index, index, 0).getFirst();
-                var identity =
-                        new Identity(raft.log().termAt(index - 1), entry.proposer(), entry.proposal(), entry.payload());
-                Identity other = entries.putIfAbsent(entry.position(), identity);
-                if (other != null && !other.equals(identity)) {
-                    throw new Broken(
-                            "Log Matching",
-                            entry.position() + " is " + identity + " on server " + raft.self() + " and " + other
-                                    + " elsewhere");
-                }
-            }
-        }
-    }
-
-    /**
-     * If a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all
-     * higher-numbered terms.
-     */
-    private void checkLeaderCompleteness(Raft raft) {
-        Map.Entry<Long, LogPosition> last = committedInTerm.lowerEntry(raft.currentTerm());
-        if (last != null && !raft.log().contains(last.getValue())) {
-            throw new Broken(
-                    "Leader Completeness",
-                    "server " + raft.self() + " leads term " + raft.currentTerm() + " without " + last.getValue()
-                            + ", committed in term " + last.getKey());
-        }
-    }
-
-    /** Once an index is committed, every server that commits it has the same entry there. */
-    private void checkCommitted(Raft raft, long from) {
-        LogPosition start = raft.log().snapshot().lastIncluded();
-        if (start.index() > committedTerms.size()) {
-            throw new Broken(
-                    "State Machine Safety",
-                    "server " + raft.self() + " has a snapshot up to " + start + ", but only " + committedTerms.size()
-                            + " entries are committed");
-        }
-        for (long index = Math.max(from + 1, start.index()); index <= raft.log().commitIndex(); index++) {
-            long term = raft.log().termAt(index);
-            if (index <= committedTerms.size()) {
-                if (committedTerms.get((int) index - 1) != term) {
-                    throw new Broken(
-                            "State Machine Safety",
-                            "server " + raft.self() + " commits term " + term + " at index " + index + ", others term "
-                                    + committedTerms.get((int) index - 1));
-                }
-            } else {
-                committedTerms.add(term);
-                committedInTerm.merge(
-                        raft.currentTerm(),
-                        new LogPosition(index, term),
-                        (old, newer) -> newer.index() > old.index() ? newer : old);
-            }
-        }
-    }
-
-    /**
-     * If a server has applied a log entry at a given index to its state machine, no other server will ever apply a
-     * different log entry for the same index.
+     * Checks an entry that a server applies to its state machine.
      *
-     * @throws Broken if the guarantee is violated
+     * @throws Broken if State Machine Safety is violated
      */
     public void applied(long server, LogEntry entry) {
-        LogEntry other = applied.putIfAbsent(entry.index(), entry);
-        if (other != null && !other.equals(entry)) {
-            throw new Broken(
-                    "State Machine Safety", "server " + server + " applied " + entry + ", another one " + other);
+        translating(() -> figure3.applies(server, entry));
+    }
+
+    /** A node would take a runtime exception for a failure of its own, and only stop itself. */
+    private static void translating(Runnable report) {
+        try {
+            report.run();
+        } catch (GuaranteeBroken broken) {
+            throw new Broken(broken.guarantee(), broken.what());
         }
-        if (entry.index() > committedTerms.size()) {
-            throw new Broken(
-                    "State Machine Safety", "server " + server + " applied " + entry + ", which is not committed");
+    }
+
+    private void report(long server, long term, boolean leads, Log log) {
+        Seen seen = servers.computeIfAbsent(server, unseen -> new Seen());
+        if (leads) {
+            figure3.leads(server, term);
+        }
+        List<LogPosition> termRuns = log.termRuns();
+        if (log.lastIndex() != seen.lastIndex || !termRuns.equals(seen.termRuns)) {
+            long common = Math.min(log.lastIndex(), commonPrefix(seen, log.firstIndex(), termRuns));
+            if (leads && seen.leaderOfTerm == term && common < seen.lastIndex) {
+                figure3.leaderDeletes(server, term, common + 1);
+            }
+            reportEntries(server, log, common + 1);
+            seen.termRuns = termRuns;
+            seen.firstIndex = log.firstIndex();
+            seen.lastIndex = log.lastIndex();
+        }
+        if (log.commitIndex() != seen.commitIndex) {
+            LogPosition start = log.snapshot().lastIncluded();
+            figure3.hasSnapshot(server, start);
+            for (long index = Math.max(seen.commitIndex + 1, start.index()); index <= log.commitIndex(); index++) {
+                figure3.commits(server, term, log.positionAt(index));
+            }
+            seen.commitIndex = log.commitIndex();
+        }
+        if (leads && seen.leaderOfTerm != term) {
+            figure3.elected(server, term, log::contains);
+        }
+        seen.leaderOfTerm = leads ? term : 0;
+    }
+
+    private void reportEntries(long server, Log log, long fromIndex) {
+        for (long index = fromIndex; index <= log.lastIndex(); index++) {
+            if (log.isInMemory(index)) {
+                figure3.stores(server, log.entries(index, index, 0).getFirst(), log.positionAt(index - 1));
+            }
         }
     }
 

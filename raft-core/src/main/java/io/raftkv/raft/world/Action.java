@@ -18,6 +18,9 @@ public sealed interface Action {
     /** Time passes until the timer of a server runs out, and this server is the first to notice. */
     record Timeout(long server) implements Action {}
 
+    /** Time passes, and no server looks at its timer. */
+    record Wait(long millis) implements Action {}
+
     /** A client of a server proposes a command. */
     record Propose(long server) implements Action {}
 
@@ -61,6 +64,7 @@ public sealed interface Action {
             case Duplicate(long message) -> "c" + message;
             case Lose(long message) -> "l" + message;
             case Timeout(long server) -> "t" + server;
+            case Wait(long millis) -> "z" + millis;
             case Propose(long server) -> "p" + server;
             case Read(long server) -> "r" + server;
             case Crash(long server) -> "x" + server;
@@ -93,6 +97,7 @@ public sealed interface Action {
             case 'c' -> new Duplicate(first);
             case 'l' -> new Lose(first);
             case 't' -> new Timeout(first);
+            case 'z' -> new Wait(first);
             case 'p' -> new Propose(first);
             case 'r' -> new Read(first);
             case 'x' -> new Crash(first);

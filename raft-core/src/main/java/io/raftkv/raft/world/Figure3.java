@@ -1,245 +1,187 @@
 package io.raftkv.raft.world;
 
-import io.raftkv.raft.core.Configuration;
-import io.raftkv.raft.core.Effects;
-import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
-import io.raftkv.raft.core.Message;
-import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.core.Refusal;
-import io.raftkv.raft.core.RequestVoteResponse;
-import io.raftkv.raft.core.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Checks the five guarantees of the paper's Figure 3 after each step of a server, and two promises to clients: a request
- * takes effect at most once, and a refused request never does. This class remembers every entry that was ever written,
- * so it can check logs that have been compacted.
+ * Checks the five guarantees of the paper's Figure 3. The caller reports what each server does, and a report that
+ * contradicts an earlier one throws {@link GuaranteeBroken}. Every entry is remembered, so a contradiction is found even
+ * after a crash or a compaction has removed the evidence from the logs.
  */
-final class Figure3 {
+public final class Figure3 {
 
-    private record Vote(long voter, long term) {}
+    /** An entry, the entry before it, and the first server that had it. */
+    private record Stored(LogEntry entry, LogPosition previous, long server) {}
+
+    /** An entry, the first server that committed it, and that server's term at the time. */
+    private record Committed(LogPosition position, long server, long term) {}
+
+    private record Applied(LogEntry entry, long server) {}
 
     private record Request(long proposer, long number) {}
 
-    private record Committed(LogEntry entry, long inTerm) {}
-
     private final Map<Long, Long> leaderOfTerm = new HashMap<>();
-    private final Map<Vote, Long> votes = new HashMap<>();
-    private final Map<LogPosition, LogEntry> entries = new HashMap<>();
-    private final Map<LogPosition, LogPosition> predecessors = new HashMap<>();
-
-    /** All entries that any server knows to be committed; index 1 first. */
+    private final Map<LogPosition, Stored> stored = new HashMap<>();
     private final List<Committed> committed = new ArrayList<>();
+    private final Map<Long, Applied> appliedAtIndex = new HashMap<>();
+    private final Map<Request, Long> indexOfRequest = new HashMap<>();
 
-    private final Set<Request> committedRequests = new HashSet<>();
-    private final Set<Request> refusedRequests = new HashSet<>();
-    private final Map<Long, Long> checkedCommitIndex = new HashMap<>();
+    /** An independent checker that knows the same, for a search that tries several futures. */
+    public Figure3 copy() {
+        var copy = new Figure3();
+        copy.leaderOfTerm.putAll(leaderOfTerm);
+        copy.stored.putAll(stored);
+        copy.committed.addAll(committed);
+        copy.appliedAtIndex.putAll(appliedAtIndex);
+        copy.indexOfRequest.putAll(indexOfRequest);
+        return copy;
+    }
+
+    /** Election Safety: at most one leader can be elected in a given term. */
+    public void leads(long server, long term) {
+        Long other = leaderOfTerm.putIfAbsent(term, server);
+        if (other != null && other != server) {
+            throw new GuaranteeBroken(
+                    "Election Safety", "term " + term + " has two leaders: " + other + " and " + server);
+        }
+    }
+
+    /** Leader Append-Only: a leader never overwrites or deletes entries in its log; it only appends new entries. */
+    public void leaderDeletes(long server, long term, long fromIndex) {
+        throw new GuaranteeBroken(
+                "Leader Append-Only",
+                "server " + server + " deletes its entries from index " + fromIndex + " on while it leads term "
+                        + term);
+    }
+
+    /**
+     * Log Matching: if two logs contain an entry with the same index and term, then the logs are identical in all
+     * entries up through the given index. By induction, it is enough to compare each entry and the position before it.
+     */
+    public void stores(long server, LogEntry entry, LogPosition previous) {
+        Stored first = stored.putIfAbsent(entry.position(), new Stored(entry, previous, server));
+        compareContent(server, entry);
+        if (first != null && !first.previous().equals(previous)) {
+            throw new GuaranteeBroken(
+                    "Log Matching",
+                    "server " + server + " stores " + describe(entry) + " after an entry of term " + previous.term()
+                            + ", but server " + first.server() + " stored it after one of term "
+                            + first.previous().term());
+        }
+    }
+
+    void compareContent(long server, LogEntry entry) {
+        Stored first = stored.get(entry.position());
+        if (first != null && !first.entry().equals(entry)) {
+            throw new GuaranteeBroken(
+                    "Log Matching",
+                    "server " + server + " stores " + describe(entry) + ", but server " + first.server()
+                            + " stored a different one: " + describe(first.entry()));
+        }
+    }
+
+    /**
+     * Leader Completeness: if a log entry is committed in a given term, then that entry will be present in the logs of
+     * the leaders for all higher-numbered terms.
+     *
+     * @param has whether an entry is in the new leader's log or snapshot
+     */
+    public void elected(long server, long term, Predicate<LogPosition> has) {
+        for (Committed known : committed) {
+            if (known.term() < term && !has.test(known.position())) {
+                throw new GuaranteeBroken(
+                        "Leader Completeness",
+                        "server " + server + " leads term " + term + " without " + describe(known.position())
+                                + ", which server " + known.server() + " committed in term " + known.term());
+            }
+        }
+    }
+
+    /**
+     * What State Machine Safety relies on: all servers commit the same entry at an index. Each server reports its
+     * entries in order. A snapshot counts as its last entry, and must first be reported to {@link #hasSnapshot}.
+     */
+    public void commits(long server, long term, LogPosition position) {
+        if (position.index() > committed.size()) {
+            committed.add(new Committed(position, server, term));
+        }
+        Committed first = committed.get((int) position.index() - 1);
+        if (!first.position().equals(position)) {
+            throw new GuaranteeBroken(
+                    "State Machine Safety",
+                    "server " + server + " commits " + describe(position) + ", but server " + first.server()
+                            + " committed " + describe(first.position()));
+        }
+    }
+
+    /** Also checks that a request takes effect at most once. For servers that never reuse the number of a request. */
+    public void commitsOnce(long server, long term, LogEntry entry) {
+        commits(server, term, entry.position());
+        if (entry.proposal() != 0) {
+            Long index = indexOfRequest.putIfAbsent(new Request(entry.proposer(), entry.proposal()), entry.index());
+            if (index != null && index != entry.index()) {
+                throw new GuaranteeBroken(
+                        "At most once",
+                        "server " + server + " commits " + describe(entry)
+                                + ", but that request is already committed at index " + index);
+            }
+        }
+    }
+
+    /** A snapshot contains only committed entries. */
+    public void hasSnapshot(long server, LogPosition lastIncluded) {
+        requireCommitted(server, "has a snapshot up to", lastIncluded);
+    }
+
+    /**
+     * State Machine Safety: if a server has applied a log entry at a given index to its state machine, no other server
+     * will ever apply a different log entry for the same index.
+     */
+    public void applies(long server, LogEntry entry) {
+        Applied first = appliedAtIndex.putIfAbsent(entry.index(), new Applied(entry, server));
+        if (first != null && !first.entry().equals(entry)) {
+            throw new GuaranteeBroken(
+                    "State Machine Safety",
+                    "server " + server + " applies " + describe(entry) + ", but server " + first.server()
+                            + " applied a different one: " + describe(first.entry()));
+        }
+        requireCommitted(server, "applies", entry.position());
+    }
+
+    private void requireCommitted(long server, String action, LogPosition position) {
+        if (position.index() > committed.size()) {
+            throw new GuaranteeBroken(
+                    "State Machine Safety",
+                    "server " + server + " " + action + " " + describe(position) + ", which no server has committed");
+        }
+    }
 
     /** How many entries are known to be committed by any server. */
-    long committedCount() {
+    public long committedCount() {
         return committed.size();
     }
 
-    /** A server has restarted: its commit index may be lower than it was. */
-    void restarted(ModelServer server) {
-        checkedCommitIndex.put(server.id(), 0L);
-        checkCommitted(server);
+    /** The last entry that any server has committed, or the origin. */
+    public LogPosition lastCommitted() {
+        return committed.isEmpty() ? LogPosition.ORIGIN : committed.getLast().position();
     }
 
-    /**
-     * Checks a server after a step. Its writes have been carried out.
-     *
-     * @param ledTerm the term that it led before the step, 0 for none
-     */
-    void check(ModelServer server, long ledTerm, Effects effects) {
-        Raft raft = server.raft();
-        checkElectionSafety(raft);
-        boolean stillLeads = ledTerm != 0 && raft.isLeader() && raft.currentTerm() == ledTerm;
-        for (Effects.Write write : effects.writes()) {
-            checkLeaderAppendOnly(raft, stillLeads, write);
-            if (write instanceof Effects.Write.Append(var appended)) {
-                appended.forEach(entry -> checkLogMatching(server, entry));
-            }
-        }
-        checkCommitted(server);
-        if (!effects.writes().isEmpty()) {
-            checkConfiguration(server);
-        }
-        if (raft.isLeader() && !stillLeads) {
-            checkLeaderCompleteness(server);
-        }
-        effects.refusals().forEach(refused -> checkRefusal(raft.self(), refused));
+    private String describe(LogPosition position) {
+        Stored known = stored.get(position);
+        return known == null ? "entry " + position.index() + " of term " + position.term() : describe(known.entry());
     }
 
-    /** At most one leader can be elected in a given term. */
-    private void checkElectionSafety(Raft raft) {
-        if (raft.isLeader()) {
-            Long other = leaderOfTerm.putIfAbsent(raft.currentTerm(), raft.self());
-            GuaranteeBroken.unless(
-                    other == null || other == raft.self(),
-                    "Election Safety",
-                    "term " + raft.currentTerm() + " has two leaders: " + other + " and " + raft.self());
-        }
-    }
-
-    /**
-     * A message is sent. Checks what Election Safety relies on: a server votes only once in a term, whatever it has lost
-     * in a crash.
-     */
-    void sent(Message message) {
-        if (message instanceof RequestVoteResponse response && response.voteGranted()) {
-            Long other = votes.putIfAbsent(new Vote(response.from(), response.term()), response.to());
-            GuaranteeBroken.unless(
-                    other == null || other == response.to(), "Election Safety", response + ", but voted for " + other);
-        }
-    }
-
-    /** A leader never overwrites or deletes entries in its log; it only appends new entries. */
-    private static void checkLeaderAppendOnly(Raft raft, boolean leads, Effects.Write write) {
-        boolean deletes = write instanceof Effects.Write.Truncate || write instanceof Effects.Write.Reset;
-        GuaranteeBroken.unless(!leads || !deletes, "Leader Append-Only", "leader " + raft.self() + " does " + write);
-    }
-
-    /**
-     * If two logs contain an entry with the same index and term, then the logs are identical in all entries up through
-     * the given index. To check this, it is enough to compare each entry and its predecessor with those seen before at
-     * the same position.
-     */
-    private void checkLogMatching(ModelServer server, LogEntry entry) {
-        LogEntry other = entries.putIfAbsent(entry.position(), entry);
-        GuaranteeBroken.unless(
-                other == null || other.equals(entry),
-                "Log Matching",
-                entry + " is something else on server " + server.id());
-        GuaranteeBroken.unless(
-                other != null || !refusedRequests.contains(new Request(entry.proposer(), entry.proposal())),
-                "Refusal",
-                entry + " was refused before");
-        boolean hasPredecessor = entry.index() - 1 >= server.written().startIndex()
-                && entry.index() - 1 <= server.written().lastIndex();
-        if (hasPredecessor) {
-            LogPosition predecessor = server.written().position(entry.index() - 1);
-            LogPosition otherPredecessor = predecessors.putIfAbsent(entry.position(), predecessor);
-            GuaranteeBroken.unless(
-                    otherPredecessor == null || otherPredecessor.equals(predecessor),
-                    "Log Matching",
-                    entry + " follows " + predecessor + " on server " + server.id() + " and " + otherPredecessor
-                            + " elsewhere");
-        }
-    }
-
-    /**
-     * If a server has applied a log entry at a given index to its state machine, no other server will ever apply a
-     * different log entry for the same index. Entries in a snapshot count as applied.
-     */
-    private void checkCommitted(ModelServer server) {
-        Raft raft = server.raft();
-        ModelDisk written = server.written();
-        long checked = checkedCommitIndex.getOrDefault(server.id(), 0L);
-        GuaranteeBroken.unless(
-                raft.log().commitIndex() >= checked, "State Machine Safety", "commitIndex falls on " + server.id());
-        if (checked < written.startIndex()) {
-            checkSnapshot(server, written.snapshot());
-        }
-        for (long index = Math.max(checked, written.startIndex()) + 1;
-                index <= raft.log().commitIndex();
-                index++) {
-            LogEntry entry = written.entry(index);
-            if (index > committed.size()) {
-                committed.add(new Committed(entry, raft.currentTerm()));
-                boolean firstTime =
-                        entry.proposal() == 0 || committedRequests.add(new Request(entry.proposer(), entry.proposal()));
-                GuaranteeBroken.unless(firstTime, "At most once", entry + " was committed before under another index");
-            }
-            LogEntry other = committed.get((int) index - 1).entry();
-            GuaranteeBroken.unless(
-                    entry.equals(other),
-                    "State Machine Safety",
-                    "server " + server.id() + " commits " + entry + ", others " + other);
-        }
-        checkedCommitIndex.put(server.id(), raft.log().commitIndex());
-    }
-
-    private void checkSnapshot(ModelServer server, SnapshotMetadata snapshot) {
-        LogPosition last = snapshot.lastIncluded();
-        GuaranteeBroken.unless(
-                last.index() <= committed.size()
-                        && committed
-                                .get((int) last.index() - 1)
-                                .entry()
-                                .position()
-                                .equals(last),
-                "State Machine Safety",
-                "server " + server.id() + " has " + snapshot + ", which is not committed");
-        GuaranteeBroken.unless(
-                snapshot.configuration().equals(committedConfiguration(last.index())),
-                "State Machine Safety",
-                "server " + server.id() + " has " + snapshot + ", but the configuration then was "
-                        + committedConfiguration(last.index()));
-    }
-
-    private Configuration committedConfiguration(long index) {
-        for (long i = index; i > 0; i--) {
-            LogEntry entry = committed.get((int) i - 1).entry();
-            if (entry.type() == EntryType.CONFIGURATION) {
-                return Configuration.decode(entry.payload());
-            }
-        }
-        return Configuration.NONE;
-    }
-
-    /** The configuration in force is the latest one in the log, whatever was truncated or replaced (P 6). */
-    private static void checkConfiguration(ModelServer server) {
-        ModelDisk written = server.written();
-        Configuration latest = written.startIndex() == 0
-                ? server.firstConfiguration()
-                : written.snapshot().configuration();
-        for (LogEntry entry : written.log()) {
-            if (entry.type() == EntryType.CONFIGURATION) {
-                latest = Configuration.decode(entry.payload());
-            }
-        }
-        GuaranteeBroken.unless(
-                server.raft().configuration().equals(latest),
-                "Configuration",
-                "server " + server.id() + " uses " + server.raft().configuration() + ", but its log says " + latest);
-    }
-
-    /**
-     * If a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all
-     * higher-numbered terms.
-     */
-    private void checkLeaderCompleteness(ModelServer server) {
-        ModelDisk written = server.written();
-        for (long index = Math.max(1, written.startIndex()); index <= committed.size(); index++) {
-            Committed known = committed.get((int) index - 1);
-            boolean present = index <= written.lastIndex()
-                    && written.position(index).equals(known.entry().position());
-            GuaranteeBroken.unless(
-                    present || known.inTerm() >= server.raft().currentTerm(),
-                    "Leader Completeness",
-                    "server " + server.id() + " leads term " + server.raft().currentTerm() + " without entry "
-                            + known.entry() + ", which was committed in term " + known.inTerm());
-        }
-    }
-
-    /** A refused request has had no effect and never will. */
-    private void checkRefusal(long server, Effects.Refused refused) {
-        if (refused instanceof Effects.Refused.ProposalRefused(long number, Refusal why)) {
-            var request = new Request(server, number);
-            refusedRequests.add(request);
-            GuaranteeBroken.unless(
-                    entries.values().stream()
-                            .noneMatch(entry -> entry.proposer() == server && entry.proposal() == number),
-                    "Refusal",
-                    request + " was refused as " + why + ", but is in a log");
-        }
+    static String describe(LogEntry entry) {
+        String content = switch (entry.type()) {
+            case NO_OP -> "a leader's no-op";
+            case CONFIGURATION -> "a configuration";
+            case COMMAND -> "a command sent to server " + entry.proposer();
+        };
+        return "entry " + entry.index() + " of term " + entry.term() + " (" + content + ")";
     }
 }

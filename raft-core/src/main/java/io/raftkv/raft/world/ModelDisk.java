@@ -151,6 +151,11 @@ public final class ModelDisk {
                 && position(position.index()).equals(position);
     }
 
+    /** Whether this entry is on the disk, or the snapshot has replaced it. */
+    boolean covers(LogPosition position) {
+        return position.index() < startIndex() || position.equals(snapshot.lastIncluded()) || contains(position);
+    }
+
     /** The commands up to {@code index}, in order: the state of a state machine that has applied them. */
     public List<ByteBuffer> commandsUpTo(long index) {
         var commands = new ArrayList<>(snapshotCommands);

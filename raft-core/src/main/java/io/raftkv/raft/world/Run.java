@@ -97,6 +97,10 @@ public final class Run {
                 passUntil(deadline);
                 world.tick(server);
             }
+            case Action.Wait(long millis) -> {
+                require(millis > 0 && millis <= 60_000, "a wait lasts from 1 to 60000 ms, not " + millis);
+                world.pass(Duration.ofMillis(millis));
+            }
             case Action.Propose(long server) -> {
                 requireRunning(server);
                 world.propose(server, ByteBuffer.wrap(nextCommand().getBytes(UTF_8)));

@@ -57,7 +57,7 @@ public final class World {
 
     private final Consumer<Step> observer;
     private final SortedMap<Long, ModelServer> servers = new TreeMap<>();
-    private final Figure3 figure3 = new Figure3();
+    private final Checks checks = new Checks();
     private final Reads reads = new Reads();
 
     private final List<Sent> messages = new ArrayList<>();
@@ -115,7 +115,7 @@ public final class World {
     public void restart(long id) {
         ModelServer server = server(id);
         server.restart(now);
-        figure3.restarted(server);
+        checks.restarted(server);
     }
 
     /** A server handles these inputs in one step. The inputs usually come from one of the methods below. */
@@ -126,7 +126,7 @@ public final class World {
         }
         for (Input input : inputs) {
             if (input instanceof Input.ReadRequested(long readId)) {
-                reads.requested(server, readId, figure3.committedCount());
+                reads.requested(server, readId, checks.committedCount());
             }
         }
         long ledTerm = server.raft().isLeader() ? server.raft().currentTerm() : 0;
@@ -145,7 +145,7 @@ public final class World {
 
     private void carryOut(ModelServer server, Effects effects, long ledTerm) {
         List<Message> durableNow = server.write(effects);
-        figure3.check(server, ledTerm, effects);
+        checks.check(server, ledTerm, effects);
         send(effects.messages());
         send(durableNow);
         effects.grantedReads().forEach(read -> reads.granted(server, read.readId(), read.readIndex()));
@@ -203,14 +203,14 @@ public final class World {
 
     /** How many entries are known to be committed by any server. */
     public long committedCount() {
-        return figure3.committedCount();
+        return checks.committedCount();
     }
 
     // The network.
 
     private void send(List<Message> leaving) {
         for (Message message : leaving) {
-            figure3.sent(message);
+            checks.sent(message);
             messages.add(new Sent(++lastSent, now, message));
         }
     }
