@@ -41,7 +41,7 @@ const mistakes = new Mistakes(json("mistakes"));
 const network = new Network(byId("network"), play);
 const logs = new Logs(byId("logs"));
 const why = new Why(
-    byId("why"), play, JSON.parse(raftCores[""].rules()), new Source(json("sources")), mistakes, openLesson);
+    byId("why"), play, JSON.parse(raftCores[""].rules()), new Source(json("code")), mistakes, openLesson);
 const lesson = new Lesson(byId("task"), play, openLesson, announce);
 const timeline = new Timeline(byId("timeline"), play, player);
 const recordings = new RecordingFiles(json("recordings"), {
@@ -109,7 +109,7 @@ function showAll(from, isPassage = false) {
 async function openAddress() {
     const [run, lessonId] = location.hash.slice(1).split("&");
     if (!hasCore) {
-        play.playBack(await recordings.of(""), Play.parse(run).at);
+        play.playBack(await recordings.of(""), run.includes("@") ? Play.parse(run).at : undefined);
         return;
     }
     lesson.begin(lessonId);
@@ -136,7 +136,7 @@ async function openLesson(id) {
     lesson.begin(id);
     if (lesson.chosen?.isRecorded) {
         player.stop();
-        play.playBack(await recordings.of(id));
+        play.playBack(await recordings.of(id), 0);
     } else {
         const start = Play.parse(lesson.chosen?.start ?? "3");
         await open({...start, mistake: ""}, start.at);
@@ -155,7 +155,7 @@ function theoryLink(text) {
 const hasCore = "begin" in raftCores[""];
 document.body.classList.toggle("player", !hasCore);
 if (!hasCore) {
-    byId("motto").textContent = "What real servers did.";
+    byId("motto").textContent = `A recording, with ${why.source.whose}.`;
 }
 
 byId("lesson").append(

@@ -30,7 +30,7 @@ class Play {
     }
 
     /** Shows what servers did. */
-    playBack(recording, at = 0) {
+    playBack(recording, at = recording.firstWrong) {
         Object.assign(this, {
             recording, size: 3, mistake: "", core: raftCores[""], former: null, parting: null,
             actions: recording.actions, views: recording.views,

@@ -101,14 +101,22 @@ function shortText(payload, longest = 48) {
 }
 
 /** The votes that a candidate has after a step. */
-function votesAfter(server, rules, message) {
+function votesAfter(old, server, line, message) {
     if (!["CANDIDATE", "PRE_CANDIDATE"].includes(server.role)) {
         return undefined;
     }
-    const isNewElection = rules.includes("ASK_BEFORE_ELECTION") || rules.includes("START_ELECTION");
+    const isNewElection = old.role !== server.role || old.term !== server.term
+        || line.effects.messages?.some(sent => sent.kind === "PreVote");
     const votes = isNewElection ? [] : server.votes ?? [];
-    const isVote = !isNewElection && message?.yes && ["PreVote", "RequestVote"].includes(message.kind);
+    const isVote = !isNewElection && message && isVoteFor(server, message);
     return isVote && !votes.includes(message.from) ? [...votes, message.from] : votes;
+}
+
+/** Whether a message grants a vote in the current election of a server. A pre-vote carries the term that would begin. */
+function isVoteFor({id, role, term}, message) {
+    return message.yes === true && message.to === id && (role === "CANDIDATE"
+        ? message.kind === "RequestVote" && message.term === term
+        : message.kind === "PreVote" && message.term === term + 1);
 }
 
 /** Whether a message is a heartbeat, or may be the answer to one. */

@@ -31,6 +31,7 @@ class Recording {
         const lines = [];
         const rows = text.split("\n");
         let now = 0;
+        let lastStep = {};
         rows.forEach((row, i) => {
             if (row.trim() === "") {
                 return;
@@ -46,7 +47,16 @@ class Recording {
                 throw new UnreadableRecording(`${name} was written by a newer version of raft-kv. Open it with the explorer of that version.`);
             }
             now = Number(line.now ?? now);
+            if ("ran" in line || "suspect" in line) {
+                Object.assign(lastStep, line);
+                return;
+            }
             lines.push({...line, now});
+            if (line.after && !isStart(line)) {
+                lastStep = lines.at(-1);
+            } else if ("broken" in line) {
+                lastStep.isBeforeFailure = true;
+            }
         });
         return lines;
     }
@@ -74,7 +84,8 @@ class Recording {
         this.lastNumber = 0;
         this.depth = 0;
         this.beginAnew();
-        const leftOut = Math.max(0, lines.length - Recording.MOST_EVENTS);
+        const suspect = lines.findIndex(line => "suspect" in line);
+        const leftOut = Math.min(lines.length - Recording.MOST_EVENTS, suspect < 0 ? Infinity : suspect - 100);
         lines.forEach((line, at) => {
             if (leftOut > 0 && at === 0) {
                 this.follow({now: line.now, summary: `The first ${leftOut} events of this file are left out.`});
@@ -84,6 +95,12 @@ class Recording {
             this.follow(line, at);
         });
         this.showBeginning();
+    }
+
+    /** The moment to open at: the suspect step, otherwise the broken guarantee, otherwise the beginning. */
+    get firstWrong() {
+        const suspect = this.views.findIndex(view => view.steps.some(step => step.suspect));
+        return suspect >= 0 ? suspect : Math.max(0, this.views.findIndex(view => view.broken));
     }
 
     /** For each line, the messages that it sends, with the last line in which each of them arrives or is lost. */
@@ -170,7 +187,7 @@ class Recording {
 
     moment(title, more = {}, action = "") {
         this.lastServer = 0;
-        if (this.depth === 0) {
+        if (this.depth === 0 || more.broken || more.steps?.[0].suspect) {
             this.actions.push(action);
             this.views.push(this.view({title, ...more}));
         }
@@ -203,7 +220,7 @@ class Recording {
             const last = this.views.length - 1;
             this.views[last] = {...this.views[last], confirmed: [...this.views[last].confirmed ?? [], String(line.confirmed)]};
         } else if (line.broken !== undefined) {
-            const [, guarantee, what] = /^([\w ]+) \(P Figure 3\) is violated: ([^]*)$/.exec(line.broken) ?? [null, "", String(line.broken)];
+            const [, guarantee, what] = /^([\w '-]+) (?:\(P Figure 3\) is violated|is broken): ([^]*)$/.exec(line.broken) ?? [null, "", String(line.broken)];
             this.moment("", {broken: {guarantee, what}}, "broken");
         } else if (line.summary) {
             this.depth++;
@@ -326,7 +343,7 @@ class Recording {
 
     stop(line, at) {
         const id = this.names.of(line.server);
-        const server = this.servers.get(id);
+        const server = this.servers.get(id) ?? {...UNKNOWN_SERVER, id};
         const restart = this.nextStarts.get(at);
         const disk = restart ? this.stateOf(id, restart) : server;
         this.servers.set(id, {...server, log: disk.log, snapshot: disk.snapshot, term: disk.term, votedFor: disk.votedFor, running: false});
@@ -340,7 +357,7 @@ class Recording {
         const message = line.input?.message && recordedMessage(line.input.message, this.names);
         const old = this.servers.get(id) ?? {...UNKNOWN_SERVER, id, isObserved: true};
         let server = {...old, ...this.changedState(line.after), running: true};
-        server.votes = votesAfter(server, line.rules, message);
+        server.votes = votesAfter(old, server, line, message);
         for (const write of line.effects.writes ?? []) {
             server = {...server, ...this.written(server, write)};
         }
@@ -377,15 +394,17 @@ class Recording {
             ...message && {message},
             rules: line.rules.filter(rule => typeof rule === "string"),
             answers: recordedAnswers(line.effects),
+            ran: line.ran,
+            suspect: line.suspect && String(line.suspect),
         };
-        const isQuiet = Object.keys(line.after).length === 0
+        const isQuiet = !step.suspect && !line.isBeforeFailure && Object.keys(line.after).length === 0
             && !line.effects.writes && step.answers.length === 0
             && (message ? isRoutine(message) : [null, "Input.Tick"].includes(line.input?.kind ?? null))
             && step.rules.every(rule => COMMON_RULES.has(rule));
-        if (this.depth > 0) {
+        if (this.depth > 0 && !step.suspect) {
             return;
         }
-        if (line.input === null && this.lastServer === id) {
+        if (line.input === null && this.lastServer === id && this.depth === 0) {
             const last = this.views.length - 1;
             const {title, steps} = this.views[last];
             this.views[last] = this.view({title, steps: [...steps, step]});

@@ -1,13 +1,28 @@
 /** The source of the core, as it was compiled for this page. */
 class Source {
-    constructor(files) {
-        this.files = files;
+    constructor({whose, sources}) {
+        this.whose = whose;
+        this.files = sources;
     }
 
-    /** The method that applies a rule: its lines, their numbers, and which of them belong to the rule. */
+    /** The lines of a class; none if the page does not have its source. */
+    linesOf(type, core) {
+        const files = {...this.files, ...core?.sources};
+        return Object.hasOwn(files, type) ? files[type].split(/\r\n|\r|\n/) : [];
+    }
+
+    /** A method that ran in a recorded step, with the executed lines marked; null without its source. */
+    executed({type, method, from, to, lines: numbers}) {
+        const lines = this.linesOf(type);
+        return from >= 1 && from <= lines.length
+            ? {type, method, lines, begin: from - 1, end: to - 1, isMarked: i => numbers.includes(i + 1)}
+            : null;
+    }
+
+    /** The method that applies a rule, with the rule's lines marked; null if the source does not name the rule. */
     methodOf(rule, name, core) {
         const [type, method] = rule.method.split(".");
-        const lines = (core.sources?.[type] ?? this.files[type]).split("\n");
+        const lines = this.linesOf(type, core);
         const fired = new RegExp(`Rule\\.${name}\\b`);
         const declaration = new RegExp(`^    \\S.*\\b${method}\\(`);
         let begin = -1;
@@ -16,8 +31,10 @@ class Source {
                 begin = i;
             }
             if (begin >= 0 && fired.test(lines[i])) {
-                const end = lines.indexOf("    }", i);
-                return {type, begin, end, marked: Source.block(lines, i, begin, end), lines};
+                const close = lines.indexOf("    }", i);
+                const end = close < 0 ? lines.length - 1 : close;
+                const [first, last] = Source.block(lines, i, begin, end);
+                return {type, method, lines, begin, end, isMarked: line => line >= first && line <= last};
             }
         }
         return null;

@@ -56,7 +56,9 @@ class Timeline {
     /** Marks only what a reader looks for: new leaders, commits, crashes, and the end of a broken run. */
     static kindOf(action, before, after) {
         const leader = newLeader(before, after);
-        if (after.broken) {
+        if (after.steps.some(step => step.suspect)) {
+            return {kind: "broken", text: "!"};
+        } else if (after.broken) {
             return {kind: "broken", text: "✗"};
         } else if (leader) {
             return {kind: `leader ${termClass(leader.term)}`, text: `S${leader.id}`};

@@ -36,12 +36,19 @@ class Why {
         const fired = steps.flatMap(step => [...new Set(step.rules)]
             .filter(name => Object.hasOwn(this.rules, name))
             .map(name => ({server: step.server, name})));
-        this.chosen ??= fired.findLast(rule => !COMMON_RULES.has(rule.name)) ?? fired.at(-1) ?? null;
-        fill(this.root,
+        const suspect = view.steps.find(step => step.suspect);
+        const ran = (suspect ? [suspect] : view.steps).flatMap(step => step.ran ?? []).filter(method => this.source.executed(method));
+        const knowsMethods = view.steps.some(step => step.ran);
+        this.chosen ??= knowsMethods ? ran[0] : fired.findLast(rule => !COMMON_RULES.has(rule.name)) ?? fired.at(-1);
+        const method = this.chosen && (knowsMethods
+            ? this.source.executed(this.chosen)
+            : this.source.methodOf(this.rules[this.chosen.name], this.chosen.name, this.play.core));
+        const told = [
+            suspect && this.suspect(suspect.suspect),
             view.broken && el("div", {class: "broken", role: "alert"},
                 el("h2", {}, view.broken.guarantee ? `${view.broken.guarantee} is broken` : "This must not happen"),
                 el("p", {}, view.broken.what),
-                !this.play.recording && el("p", {class: "buttons"},
+                this.play.recording ? this.backToCause() : el("p", {class: "buttons"},
                     el("button", {type: "button", "data-key": "shorten", onclick: () => this.play.shorten()}, "Leave out what does not matter"),
                     this.play.mistake && el("button", {
                         type: "button", "data-key": "correct", onclick: () => this.play.switchTo(""),
@@ -49,7 +56,7 @@ class Why {
             !view.broken && this.play.mistake && el("p", {class: "planted"},
                 "A rule is broken here: ", sentence(this.mistakes.find(this.play.mistake).title)),
             view.title !== "" && el("h2", {}, this.play.titleOf(at)),
-            view.isRecorded && el("p", {class: "quiet time"}, seconds(view)),
+            view.isRecorded && view.now > 0 && el("p", {class: "quiet time"}, seconds(view)),
             view.said && this.paragraphs(view.said),
             this.play.isAtEnd && this.play.parting && el("p", {class: "answer"},
                 "From here on, the two cores do different things. In the other one, this came next: ", this.play.parting),
@@ -58,11 +65,53 @@ class Why {
             view.confirmed?.map(claim => el("p", {class: "confirmed"}, claim)),
             steps.map(step => step.answers.map(answer =>
                 el("p", {class: "answer"}, `S${step.server} answers its client: ${plain(answer)}`))),
-            fired.length > 0
-                ? el("ol", {class: "rules", "aria-label": "Rules that were applied"}, fired.map(rule => this.rule(rule)))
-                : view.steps.length > 0 && el("p", {class: "quiet"}, "No rule had to be applied."),
-            this.chosen && this.code(this.chosen.name),
-            this.play.recording && this.play.isAtEnd && this.explanation(this.play.recording.heading));
+            !knowsMethods && fired.length > 0
+                && el("ol", {class: "rules", "aria-label": "Rules that were applied"}, fired.map(rule => this.rule(rule))),
+            !view.isRecorded && fired.length === 0 && view.steps.length > 0 && el("p", {class: "quiet"}, "No rule had to be applied."),
+            this.play.recording && this.play.isAtEnd && this.explanation(this.play.recording.heading),
+        ];
+        fill(this.root,
+            el("div", {class: "told"}, told.filter(part => part)),
+            ran.length > 1 && el("p", {class: "methods", role: "group", "aria-label": "Methods that ran"}, ran.map((other, i) => el("button", {
+                type: "button", "data-key": `method${i}`, "aria-pressed": String(other === this.chosen), onclick: () => this.choose(other),
+            }, `${other.type}.${other.method}`))),
+            method && this.code(method));
+        this.scrollToMarks();
+    }
+
+    /** Shows the code of a rule, or of a method that ran. */
+    choose(chosen) {
+        this.chosen = chosen;
+        this.isWhole = false;
+        this.draw();
+    }
+
+    /** Scrolls the code, but not the page, until as many of the marked lines as possible are in view. */
+    scrollToMarks() {
+        const marks = [...this.root.querySelectorAll(".marked, .line.wrong")];
+        if (marks.length > 0) {
+            const code = marks[0].closest("pre");
+            const bottom = marks.at(-1).offsetTop + marks.at(-1).offsetHeight;
+            code.scrollTop = Math.min(marks[0].offsetTop - 20, bottom + 20 - code.clientHeight);
+        }
+    }
+
+    suspect(text) {
+        const failure = this.play.views.findIndex((view, at) => view.broken && at > this.play.at);
+        return el("div", {class: "broken suspect", role: "alert"},
+            el("div", {class: "buttons"}, el("h2", {}, "It goes wrong here"), failure >= 0 && el("button", {
+                type: "button", "data-key": "failure", onclick: () => this.play.goTo(failure),
+            }, "Jump to the failure")),
+            el("p", {}, text));
+    }
+
+    backToCause() {
+        const earlier = this.play.views.slice(0, this.play.at);
+        const suspect = earlier.findIndex(view => view.steps.some(step => step.suspect));
+        const cause = suspect >= 0 ? suspect : earlier.findLastIndex(view => view.steps.length > 0);
+        return cause >= 0 && el("p", {class: "buttons"}, el("button", {
+            type: "button", "data-key": "cause", onclick: () => this.play.goTo(cause),
+        }, suspect >= 0 ? "Back to where it goes wrong" : "Back to the last step"));
     }
 
     /** After many steps at once: what they changed, and the moments that are worth a look. */
@@ -100,7 +149,7 @@ class Why {
             this.paragraphs(heading.introduction),
             names.list.length > 0 && el("p", {class: "quiet"}, `${names.list.join(", ")}.`),
             this.paragraphs(view.said),
-            el("p", {class: "quiet"}, "This is a recording of whole servers. Go through it with ",
+            el("p", {class: "quiet"}, "This is a recording. Step through it with ",
                 el("kbd", {}, "→"), " and ", el("kbd", {}, "←"), ". Heartbeats that change nothing are left out."),
             this.landmarks(),
         ];
@@ -153,8 +202,8 @@ class Why {
         if (!message || message.from === message.to) {
             return null;
         }
-        const entries = message.entries?.map(entry => `${entry.index} ${entryText(entry)}`) ?? [];
-        const fields = {term: message.term, ...message.fields, ...entries.length > 0 && {entries: entries.join(", ")}};
+        const entries = message.entries ?? [];
+        const fields = {term: message.term, ...message.fields, ...entries.length > 0 && {entries: entriesText(entries)}};
         return el("p", {class: "fields"}, Object.entries(fields).map(([name, value]) =>
             el("span", {}, `${name} `, el("b", {}, String(value)))));
     }
@@ -182,36 +231,26 @@ class Why {
             type: "button",
             "data-key": `rule${server}${name}`,
             "aria-pressed": String(this.chosen.name === name && this.chosen.server === server),
-            onclick: () => {
-                this.chosen = {server, name};
-                this.isWhole = false;
-                this.draw();
-            },
+            onclick: () => this.choose({server, name}),
         }, el("b", {}, `S${server}`), el("span", {}, rule.text), el("cite", {}, rule.source)));
     }
 
-    code(name) {
-        const method = this.source.methodOf(this.rules[name], name, this.play.core);
-        if (!method) {
-            return null;
-        }
-        const {type, lines, marked} = method;
+    code(method) {
+        const {type, lines} = method;
         const begin = this.isWhole ? 0 : method.begin;
         const end = this.isWhole ? lines.length - 1 : method.end;
-        const indent = this.isWhole ? 0 : 4;
+        const indent = this.isWhole ? "" : /^\s*/.exec(lines[begin])[0];
         const planted = this.source.plantedIn(type, this.play.core);
         const rows = lines.slice(begin, end + 1).map((line, i) => {
-            const isMarked = begin + i >= marked[0] && begin + i <= marked[1];
+            const isMarked = method.isMarked(begin + i);
             return el(isMarked ? "mark" : "span", {class: `line${isMarked ? " marked" : ""}${planted.has(line) ? " wrong" : ""}`, data: {number: begin + i + 1}},
-                Source.highlight(line.slice(indent)), "\n");
+                Source.highlight(line.startsWith(indent) ? line.slice(indent.length) : line), "\n");
         });
-        const code = el("pre", {tabindex: "0", "data-key": "code", "aria-label": `Source of ${this.rules[name].method}`},
+        const code = el("pre", {tabindex: "0", "data-key": "code", "aria-label": `Source of ${type}.${method.method}`},
             el("code", {}, rows));
-        if (this.isWhole) {
-            requestAnimationFrame(() => code.querySelector(".marked")?.scrollIntoView({block: "center"}));
-        }
-        return el("figure", {},
-            el("figcaption", {}, `${type}.java`, el("button", {
+        const whose = this.play.mistake ? "with a planted mistake" : this.source.whose;
+        return el("figure", {class: "source"},
+            el("figcaption", {}, `${type}.java`, el("small", {title: whose}, whose), el("button", {
                 type: "button",
                 "data-key": "whole",
                 onclick: () => {

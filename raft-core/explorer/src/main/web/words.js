@@ -1,5 +1,5 @@
 /** Applied so often that another rule of the same step tells more. */
-const COMMON_RULES = new Set(["HIGHER_TERM", "SEND_ENTRIES", "FOLLOWER_MATCHES", "HEARTBEAT"]);
+const COMMON_RULES = new Set(["HIGHER_TERM", "SEND_ENTRIES", "FOLLOWER_MATCHES", "HEARTBEAT", "RESET_ELECTION_TIMER"]);
 
 /** How the page says things. */
 const ROLES = {
@@ -22,6 +22,13 @@ const REASONS = {
 
 function entryText(entry) {
     return entry.type === "COMMAND" ? entry.text : entry.type === "NO_OP" ? "no-op" : `members ${entry.text}`;
+}
+
+/** Consecutive entries: a few by name, more as a range. */
+function entriesText(entries) {
+    return entries.length > 3
+        ? `${entries[0].index} to ${entries.at(-1).index} (${entries.length} entries)`
+        : entries.map(entry => `${entry.index} ${entryText(entry)}`).join(", ");
 }
 
 /** The title of a mistake, without the name of the known bug, as a sentence begins. */
@@ -132,10 +139,10 @@ function changes(before, after) {
         const gone = old.log.filter(isGone);
         const added = server.log.filter(isNew);
         if (gone.length > 0) {
-            tell(`deletes ${gone.map(entry => `${entry.index} ${entryText(entry)}`).join(", ")}`);
+            tell(`deletes ${entriesText(gone)}`);
         }
         if (added.length > 0) {
-            tell(`appends ${added.map(entry => `${entry.index} ${entryText(entry)}`).join(", ")}`);
+            tell(`appends ${entriesText(added)}`);
         }
         if (server.snapshot !== old.snapshot) {
             tell(`a snapshot replaces the log up to ${server.snapshot}`);

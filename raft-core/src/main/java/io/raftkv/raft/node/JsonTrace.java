@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class JsonTrace implements StepObserver {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JsonTrace.class);
+    /** Not static, so that a {@link Recording} needs no logging library. */
+    private final Logger log = LoggerFactory.getLogger(JsonTrace.class);
 
     private final Appendable out;
     private final CommandText commands;
@@ -74,7 +75,7 @@ public final class JsonTrace implements StepObserver {
             out.append(line);
         } catch (IOException e) {
             ended = true;
-            LOG.warn(
+            log.warn(
                     "cannot write the trace of server {}, so it ends here: {}",
                     Long.toHexString(server),
                     FileTrouble.reason(e));

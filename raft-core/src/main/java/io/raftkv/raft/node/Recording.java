@@ -13,6 +13,8 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li>each start and each step of a server, as a {@link JsonTrace} writes it;
+ *   <li>{@code ran}: the methods that ran in the step before it, each a {@link Ran};
+ *   <li>{@code suspect}: why the step before it is the first that went wrong;
  *   <li>{@code stopped}: how the server {@code server} ended;
  *   <li>{@code happened}: what else happened at the server {@code server};
  *   <li>{@code lost}: a message that will not arrive, and {@code why};
@@ -41,6 +43,17 @@ public final class Recording {
      */
     public record Heading(String title, String source, String introduction, String explanation) {}
 
+    /**
+     * A method that ran in a step. Lines are counted from 1.
+     *
+     * @param type simple name of the class whose source file contains the method
+     * @param method its name
+     * @param from its first line
+     * @param to its last line
+     * @param lines the lines that were executed
+     */
+    public record Ran(String type, String method, int from, int to, List<Integer> lines) {}
+
     private final StringBuilder text = new StringBuilder();
     private final CommandText commands;
 
@@ -66,6 +79,16 @@ public final class Recording {
     /** A server has taken a step. */
     public void stepped(StepObserver.Step step) {
         text.append(JsonTrace.lineOf(step, commands));
+    }
+
+    /** These methods ran in the last step, the most important one first. */
+    public void ran(List<Ran> methods) {
+        text.append(Json.line(Map.of("ran", methods)));
+    }
+
+    /** The last step is the first that went wrong. The explorer opens at this step and shows {@code why}. */
+    public void suspect(String why) {
+        text.append(Json.line(Map.of("suspect", why)));
     }
 
     /** A server has ended; {@code how} says it in words after the server's name. */

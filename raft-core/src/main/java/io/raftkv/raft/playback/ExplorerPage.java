@@ -12,6 +12,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
 /** The explorer's page: one HTML file that needs no other file and no server. */
@@ -39,12 +41,38 @@ public final class ExplorerPage {
             "timeline",
             "main");
 
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([a-z.]+)}}");
+
+    /**
+     * The source code that a page shows beside each step. Its text cannot change the page, whatever it contains.
+     *
+     * @param whose tells the reader which code this is, such as "your code, exercise elections"
+     * @param sources the source files by the simple names of their classes
+     */
+    public record Code(String whose, Map<String, String> sources) {
+
+        /** The source files of this build of raft-core that apply rules. */
+        public static Code ofThisBuild() {
+            var files = new TreeMap<String, String>();
+            for (Rule rule : Rule.values()) {
+                String type = rule.method().substring(0, rule.method().indexOf('.'));
+                files.computeIfAbsent(type, name -> resource("core/" + name + ".java"));
+            }
+            return new Code("the code of the build that wrote this page", files);
+        }
+    }
+
     private ExplorerPage() {}
 
     /** A page that plays back one recording. The text of the recording cannot change the page, whatever it contains. */
     public static String of(String recording) {
+        return of(recording, Code.ofThisBuild());
+    }
+
+    /** A page that plays back one recording beside the code that ran. */
+    public static String of(String recording, Code code) {
         String core = "var raftCores = {\"\": {rules: () => %s}};".formatted(json(json(rules())));
-        return of(core, List.of(), Map.of("", recording));
+        return of(core, List.of(), Map.of("", recording), code);
     }
 
     /**
@@ -55,23 +83,32 @@ public final class ExplorerPage {
      * @param recordings the texts of the recordings by the ids of their lessons
      */
     public static String of(String core, List<?> mistakes, Map<String, String> recordings) {
+        return of(core, mistakes, recordings, Code.ofThisBuild());
+    }
+
+    /** The same for a core that was compiled from {@code code}. */
+    public static String of(String core, List<?> mistakes, Map<String, String> recordings, Code code) {
         var scripts = new StringBuilder();
         SCRIPTS.forEach(
                 script -> scripts.append(resource(script + ".js").strip()).append('\n'));
         var compressed = new TreeMap<String, String>();
         recordings.forEach((name, text) -> compressed.put(name, compressed(text)));
-        return resource("page.html")
-                .replace("{{style.css}}", resource("style.css"))
-                .replace("{{core.js}}", core)
-                .replace("{{sources}}", json(sources()))
-                .replace("{{mistakes}}", json(mistakes))
-                .replace("{{recordings}}", json(compressed))
-                .replace("{{scripts}}", scripts);
+        Map<String, String> parts = Map.of(
+                "style.css", resource("style.css"),
+                "core.js", core,
+                "code", json(code),
+                "mistakes", json(mistakes),
+                "recordings", json(compressed),
+                "scripts", scripts.toString());
+        // In one pass, because a part may contain text that looks like a placeholder.
+        return PLACEHOLDER
+                .matcher(resource("page.html"))
+                .replaceAll(name -> Matcher.quoteReplacement(parts.get(name.group(1))));
     }
 
-    /** JSON that can stand in a script element. */
+    /** JSON that is safe inside a script element. */
     private static String json(Object value) {
-        return Json.line(value).strip().replace("</", "<\\/");
+        return Json.line(value).strip().replace("<", "\\u003c");
     }
 
     private static Map<String, Object> rules() {
@@ -80,16 +117,6 @@ public final class ExplorerPage {
             rules.put(rule.name(), Map.of("source", rule.source(), "method", rule.method(), "text", rule.text()));
         }
         return rules;
-    }
-
-    /** The source files that apply rules, by the names of their classes. */
-    private static Map<String, String> sources() {
-        var files = new TreeMap<String, String>();
-        for (Rule rule : Rule.values()) {
-            String type = rule.method().substring(0, rule.method().indexOf('.'));
-            files.computeIfAbsent(type, name -> resource("core/" + name + ".java"));
-        }
-        return files;
     }
 
     private static String compressed(String text) {

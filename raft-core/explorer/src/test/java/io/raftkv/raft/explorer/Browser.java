@@ -43,6 +43,11 @@ final class Browser implements AutoCloseable {
                         "chromium",
                         "--headless=new",
                         "--no-sandbox",
+                        "--no-first-run",
+                        "--disable-background-networking",
+                        "--disable-component-update",
+                        "--disable-sync",
+                        "--disable-quic",
                         "--disable-gpu",
                         "--remote-debugging-pipe",
                         "--user-data-dir=" + directory))
@@ -104,11 +109,15 @@ final class Browser implements AutoCloseable {
         return node.has(property) ? node.getAsJsonObject(property).get("value").getAsString() : "";
     }
 
-    /** Shows the page in a window of this size, and returns a picture of it as PNG. */
-    byte[] picture(int width, int height) throws IOException {
+    /** Gives the window this size. */
+    void resize(int width, int height) throws IOException {
         send(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    /** A picture of the window as PNG. */
+    byte[] picture() throws IOException {
         evaluate("new Promise(shown => setTimeout(() => shown(''), 1000))"); // until nothing moves any more
         String data = send("Page.captureScreenshot", Map.of()).get("data").getAsString();
         return Base64.getDecoder().decode(data);

@@ -2,12 +2,21 @@ package io.raftkv.raft.explorer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.mistake.Mistake;
+import io.raftkv.raft.node.Recording;
+import io.raftkv.raft.node.ServerState;
+import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.playback.ExplorerPage;
+import io.raftkv.raft.world.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +53,7 @@ class PageTest {
 
     @BeforeEach
     void openPage() throws IOException {
+        browser.resize(1280, 720);
         browser.open(PAGE + "#3");
     }
 
@@ -287,10 +297,62 @@ class PageTest {
         Path page = Files.writeString(directory.resolve("servers.html"), ExplorerPage.of(recording));
         browser.open(page.toUri().toString());
         awaitRecording();
-        assertThat(text("#why h2")).isEqualTo("Vote survives a crash");
-        browser.press("End", 35);
-        browser.press("ArrowLeft", 37);
         assertThat(text(".broken h2")).isEqualTo("Election Safety is broken");
+        browser.press("Home", 36);
+        assertThat(text("#why h2")).isEqualTo("Vote survives a crash");
+    }
+
+    @Test
+    void recordingOpensAtTheSuspectStepWithTheLinesThatRan(@TempDir Path directory) throws IOException {
+        var recording = new Recording(new Recording.Heading("One server", "", "", ""));
+        Raft raft = new Run(3, step -> {}).world().server(1).raft();
+        for (int term = 1; term <= 3000; term++) {
+            if (term % 1000 == 1) {
+                recording.started(StepObserver.Start.of(raft, 0));
+            }
+            var input = new Input.MessageReceived(new RequestVoteResponse(2, 1, term, false));
+            var before = ServerState.of(raft);
+            var effects = new Effects();
+            raft.step(0, input, effects);
+            recording.stepped(new StepObserver.Step(1, 0, input, effects, before, ServerState.of(raft)));
+            recording.ran(List.of(
+                    new Recording.Ran("Mine", "vote", 2, 4, List.of(3)),
+                    new Recording.Ran("Unknown", "run", 1, 2, List.of(1)),
+                    new Recording.Ran("Mine", "other", 5, 5, List.of(5))));
+            if (term == 1500) {
+                recording.suspect("S1 should <b>not</b> do this.");
+            }
+        }
+        recording.broken(0, "Election Safety is broken: two leaders");
+        String line = "\tgrant(); // <!-- <script> </script> {{scripts}} $1 \\";
+        String source = "class Mine {\r\n\tvoid vote() {\r\n\t" + line + "\r\n\t}\r\n\tvoid other() {}\r\n}";
+        String page = ExplorerPage.of(recording.toString(), new ExplorerPage.Code("your code", Map.of("Mine", source)));
+        browser.open(Files.writeString(directory.resolve("failure.html"), page)
+                .toUri()
+                .toString());
+        awaitRecording();
+
+        assertThat(text("#why")).contains("S1 should <b>not</b> do this.", "term 1499 → 1500", "your code");
+        assertThat(text(".marked")).isEqualTo(line + "\n");
+        assertInView("suspect", ".suspect p", ".marked");
+        click("[data-key=method1]");
+        assertThat(text(".marked")).isEqualTo("void other() {}\n");
+        click("[data-key=failure]");
+        assertThat(text(".broken h2")).isEqualTo("Election Safety is broken");
+    }
+
+    /** Asserts that elements are in the window and uncovered, and saves a picture in {@code target/pictures}. */
+    private static void assertInView(String picture, String... selectors) throws IOException {
+        Files.write(Files.createDirectories(Path.of("target/pictures")).resolve(picture + ".png"), browser.picture());
+        for (String selector : selectors) {
+            assertThat(browser.evaluate("""
+                    (element => {
+                        const {left, width, top, bottom} = element.getBoundingClientRect();
+                        return [top + 2, bottom - 2].every(y => element.contains(document.elementFromPoint(left + width / 2, y)));
+                    })(document.querySelector("%s"))""".formatted(selector)))
+                    .as("%s is in view in %s.png", selector, picture)
+                    .isEqualTo("true");
+        }
     }
 
     /** What the tests of recordings need in the page. */

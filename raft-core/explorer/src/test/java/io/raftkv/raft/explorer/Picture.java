@@ -19,8 +19,9 @@ final class Picture {
 
     public static void main(String[] arguments) throws IOException {
         try (var browser = new Browser(Files.createTempDirectory("browser"))) {
+            browser.resize(1280, 800);
             browser.open(Path.of("target/page/explorer.html").toUri() + "#" + RUN);
-            Files.write(Path.of("explorer.png"), browser.picture(1280, 800));
+            Files.write(Path.of("explorer.png"), browser.picture());
         }
     }
 }
