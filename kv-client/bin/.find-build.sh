@@ -20,9 +20,9 @@ raftkv_find_build() {
 raftkv_use_installation() {
   local library libraries
   target="$raftkv_root/lib"
-  jar="$(echo "$target/$1"-[0-9]*.jar)"
+  jar="$(echo "$target/"*"${1##*/}"-[0-9]*.jar)"
   class_path="$jar"
-  IFS=: read -r -a libraries <"$target/$1.class-path" || true
+  IFS=: read -r -a libraries <"$(echo "$target/"*"${1##*/}.class-path")" || true
   for library in "${libraries[@]}"; do
     class_path+=":$raftkv_root/$library"
   done
@@ -53,8 +53,9 @@ raftkv_find_or_make_build() {
   fi
 }
 
+# The name of the jar ends like the directory: raft-core/explorer has raft-explorer-VERSION.jar.
 raftkv_is_built() {
-  jar="$(find "$target" -maxdepth 1 -name "$1-*.jar" ! -name '*-sources.jar' ! -name '*-javadoc.jar' 2>/dev/null | head -n 1 || true)"
+  jar="$(find "$target" -maxdepth 1 -name "*${1##*/}-[0-9]*.jar" ! -name '*-sources.jar' ! -name '*-javadoc.jar' 2>/dev/null | head -n 1 || true)"
   [[ -d "$target/lib" ]] || jar=''
   [[ -n "$jar" ]]
 }
@@ -65,6 +66,8 @@ raftkv_is_outdated() {
   for module in "$@"; do
     [[ -d "$raftkv_root/$module/src/main" ]] || return
     sources+=("$raftkv_root/$module"/{pom.xml,src/main})
+    # The jar of raft-core contains the explorer's page.
+    [[ ! -d "$raftkv_root/$module/explorer/src/main/web" ]] || sources+=("$raftkv_root/$module/explorer/src/main/web")
   done
   [[ -n "$(find "${sources[@]}" -newer "$jar" -print -quit)" ]]
 }
@@ -79,6 +82,14 @@ raftkv_is_running() {
   return 1
 }
 
+# Updates an earlier build without Maven. Returns 3 if the sources do not compile, and any other failure if Maven is needed.
+raftkv_recompile() {
+  local program="$raftkv_root/kv-client/bin/.Recompile.java"
+  [[ -n "$jar" && -f "$program" ]] || return 1
+  echo "${0##*/}: compiling what has changed" >&2
+  "${java:-java}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$program" "$raftkv_root" "$jar" >&2
+}
+
 # Commands that start at the same time build one after the other, and only the first one has something to do.
 raftkv_build() {
   mkdir -p "$raftkv_root/target"
@@ -86,6 +97,14 @@ raftkv_build() {
     flock 9 2>/dev/null || true
     if raftkv_is_built "$1" && ! raftkv_is_outdated "$@"; then
       exit 0
+    fi
+    result=0
+    raftkv_recompile || result=$?
+    if ((result == 0)); then
+      exit 0
+    elif ((result == 3)); then
+      echo "${0##*/}: the build failed, see above" >&2
+      exit 1
     fi
     echo "${0##*/}: building $1; the first time this takes a minute or two" >&2
     start=$SECONDS
