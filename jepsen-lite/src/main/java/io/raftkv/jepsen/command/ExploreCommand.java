@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.explore.Bounds;
+import io.raftkv.jepsen.explore.Search;
 import io.raftkv.jepsen.explore.StateSpace;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -20,7 +21,9 @@ import picocli.CommandLine.Spec;
             "Visits every state that a few servers can reach within a bound, on the real Raft core, and checks the"
                     + " guarantees of the paper's Figure 3 in each of them.",
             "Messages may be lost, repeated, delayed and overtake each other without a bound. Prints the shortest way"
-                    + " to a broken guarantee."
+                    + " to a broken guarantee.",
+            "Without a bound, runs several searches in turn, each deep in another kind of event. With any bound, runs one"
+                    + " search, and the other bounds have their defaults."
         })
 final class ExploreCommand implements Callable<Integer> {
 
@@ -61,6 +64,13 @@ final class ExploreCommand implements Callable<Integer> {
     private int slowDisks;
 
     @Option(
+            names = "--heartbeats",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "how often a leader sends heartbeats (default: 0)")
+    private int heartbeats;
+
+    @Option(
             names = "--within",
             paramLabel = "TIME",
             defaultValue = "10m",
@@ -75,7 +85,11 @@ final class ExploreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
-            return search();
+            var flags =
+                    Objects.requireNonNull(spec).commandLine().getParseResult().matchedOptions();
+            boolean hasBounds =
+                    flags.stream().anyMatch(flag -> !flag.longestName().equals("--within"));
+            return hasBounds ? search(new StateSpace(bounds()), Search.TO_THE_END, within, "") : searchInTurn();
         } catch (OutOfMemoryError full) {
             err.println("jepsen-lite explore: the memory is full; lower a bound, or allow more memory, for example with"
                     + " RAFTKV_JAVA_OPTS=-Xmx8g");
@@ -83,21 +97,35 @@ final class ExploreCommand implements Callable<Integer> {
         }
     }
 
-    private int search() {
+    private int searchInTurn() {
+        long start = System.nanoTime();
+        for (Search search : Search.DEFAULTS) {
+            var left = within.minusNanos(System.nanoTime() - start);
+            var space = new StateSpace(search.bounds()).lookingAhead();
+            err.println("Searching with " + search.subject());
+            if (search(space, search.events(), left, " (" + search.subject() + ")") == JepsenLite.VIOLATION) {
+                return JepsenLite.VIOLATION;
+            }
+        }
+        return JepsenLite.GOOD;
+    }
+
+    private int search(StateSpace space, int events, Duration time, String note) {
         var last = new StateSpace.Progress[1];
-        var violation = new StateSpace(bounds()).search(progress -> {
+        var violation = space.search(progress -> {
             last[0] = progress;
             err.println(describe(progress));
-            return progress.elapsed().compareTo(within) < 0;
+            return progress.elapsed().compareTo(time) < 0 && progress.steps() < events;
         });
         if (violation.isEmpty()) {
             out.println("no violation: " + describe(last[0])
-                    + (last[0].isComplete() ? ", which is all there is within these bounds" : "; there are more"));
+                    + (last[0].isComplete() ? ", which is all there is within these bounds" : "; there are more")
+                    + note);
             return JepsenLite.GOOD;
         }
         var found = violation.get();
         out.println(found.guarantee() + " is broken: " + found.what());
-        out.println("The shortest way there:");
+        out.println(note.isEmpty() ? "The shortest way there:" : "The way there:");
         for (int i = 0; i < found.way().size(); i++) {
             out.printf("%4d. %s%n", i + 1, found.way().get(i));
         }
@@ -110,7 +138,7 @@ final class ExploreCommand implements Callable<Integer> {
 
     private Bounds bounds() {
         try {
-            return new Bounds(servers, terms, commands, reads, crashes, slowDisks);
+            return new Bounds(servers, terms, commands, reads, crashes, slowDisks, heartbeats);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), e.getMessage(), e);
         }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** All states that single servers have been in. Asks the core only once what an event makes of a state. */
@@ -125,7 +126,8 @@ final class ServerStates {
 
     private long[] hashes(LoneServer lone) {
         var server = lone.server();
-        List<Message> waiting = server.messagesWhenDurable();
+        // A set, or every repeated request to a server with a slow disk would make a new state, without end.
+        Set<Message> waiting = Set.copyOf(server.messagesWhenDurable());
         return fingerprints.of(new Object[] {
             server.id(),
             server.isRunning() ? server.raft() : null,

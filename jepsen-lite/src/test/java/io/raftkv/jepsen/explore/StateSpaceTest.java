@@ -6,16 +6,20 @@ import io.raftkv.raft.core.RaftConfig.Elections;
 import io.raftkv.raft.mistake.ChangedProgram;
 import io.raftkv.raft.mistake.Mistake;
 import io.raftkv.raft.mistake.Mistakes;
+import io.raftkv.raft.mistake.Replacement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StateSpaceTest {
 
@@ -38,6 +42,21 @@ class StateSpaceTest {
                         name -> CHANGED.stream().anyMatch(name::startsWith))
                 .create(SearchInside.class, BiFunction.class);
         return search.apply(bounds, within);
+    }
+
+    private static Mistake mistake(String id) {
+        return Mistakes.ALL.stream()
+                .filter(known -> known.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static String searchByDefault(List<Replacement> changes, Elections elections) throws IOException {
+        UnaryOperator<String> search = new ChangedProgram(
+                        Path.of(".."), changes, name -> CHANGED.stream().anyMatch(name::startsWith))
+                .create(DefaultsInside.class, UnaryOperator.class);
+        return search.apply(elections.name());
     }
 
     @Test
@@ -69,12 +88,7 @@ class StateSpaceTest {
     @ParameterizedTest
     @CsvSource({"votes-for-old-log, Leader Completeness, 0", "vote-not-written, Election Safety, 1"})
     void shortestWayToABrokenGuaranteeIsFound(String id, String guarantee, int crashes) throws IOException {
-        var mistake = Mistakes.ALL.stream()
-                .filter(known -> known.id().equals(id))
-                .findFirst()
-                .orElseThrow();
-
-        var found = search(mistake, new int[] {3, 2, 0, 0, crashes, 0}, Duration.ofDays(1))
+        var found = search(mistake(id), new int[] {3, 2, 0, 0, crashes, 0}, Duration.ofDays(1))
                 .split("\t");
 
         assertThat(found).startsWith(guarantee, "8");
@@ -85,6 +99,61 @@ class StateSpaceTest {
         var found = search(Mistakes.VOTE_NOT_WRITTEN, new int[] {3, 2, 0, 0, 1, 0}, Duration.ofDays(1));
 
         assertThat(found.split("\t")[2]).startsWith("3.t1.");
+    }
+
+    @Test
+    void lookingAheadFindsTheElectionThatLosesAnEntry() throws IOException {
+        assertThat(searchByDefault(Mistakes.ACKNOWLEDGES_EARLY.changes(), Elections.WITHOUT_PRE_VOTE))
+                .isEqualTo("Leader Completeness");
+    }
+
+    @Test
+    void anyExceptionOfTheCoreIsAViolationWithAWay() throws IOException {
+        var change = Replacement.ofCore(
+                "core.Candidate", "votesGranted.add(response.from());", "throw new ArithmeticException();");
+
+        assertThat(searchByDefault(List.of(change), Elections.WITHOUT_PRE_VOTE)).isEqualTo("an exception");
+    }
+
+    @Test
+    void fieldsOfAnyKindArePartOfAState() {
+        record Fields(long[] numbers, Optional<Long> vote, List<Object> others) {}
+        var fields = new Fields(new long[1], Optional.of(1L), new ArrayList<>(List.of(System.out)));
+        fields.others().add(fields);
+        var fingerprints = new Fingerprints(new Renamings(3));
+        long[] before = fingerprints.of(fields);
+
+        fields.numbers()[0]++;
+
+        assertThat(fingerprints.of(fields)).isNotEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "acknowledges-early",
+                "acknowledges-too-much",
+                "applied-twice",
+                "commits-too-much",
+                "counts-own-copy-early",
+                "old-request-truncates",
+                "old-term-commit",
+                "prev-log-unchecked",
+                "read-without-round",
+                "vote-not-forced",
+                "vote-not-written",
+                "votes-for-old-log"
+            })
+    @EnabledIfSystemProperty(named = "raftkv.explore.defaults", matches = "true")
+    void defaultSearchesFindEveryUnsafeElectionAndReplication(String id) throws IOException {
+        assertThat(searchByDefault(mistake(id).changes(), Elections.WITH_PRE_VOTE))
+                .isNotEmpty();
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "raftkv.explore.defaults", matches = "true")
+    void defaultSearchesFindNothingInTheRealCore() {
+        assertThat(new DefaultsInside().apply(Elections.WITH_PRE_VOTE.name())).isEmpty();
     }
 
     /** Prints a table, and needs minutes for each mistake. Some need more than the bounds allow, such as snapshots. */

@@ -1,0 +1,29 @@
+package io.raftkv.jepsen.explore;
+
+import java.util.List;
+
+/**
+ * One of several searches that together reach further than a single one could: the number of states multiplies with
+ * every bound, but most mistakes need only one or two kinds of events.
+ *
+ * @param subject what this search is deep in, in words for the user
+ * @param bounds how much can happen
+ * @param events the search ends when it has visited all states within this number of events
+ */
+public record Search(String subject, Bounds bounds, int events) {
+
+    /** No limit on the number of events. */
+    public static final int TO_THE_END = Integer.MAX_VALUE;
+
+    /**
+     * With {@link StateSpace#lookingAhead}, these find every planted mistake that makes elections or replication unsafe.
+     * The quick ones come first.
+     */
+    public static final List<Search> DEFAULTS = List.of(
+            new Search("1 term, a slow disk and a crash", new Bounds(3, 1, 0, 0, 1, 1), 12),
+            new Search("2 terms and a heartbeat", new Bounds(3, 2, 0, 0, 0, 0, 1), 12),
+            new Search("1 term and 2 commands", new Bounds(3, 1, 2, 0, 0, 0), 13),
+            new Search("2 terms and a read", new Bounds(3, 2, 0, 1, 0, 0), 12),
+            new Search("3 terms", new Bounds(3, 3, 0, 0, 0, 0), 15),
+            new Search("2 terms and a crash", new Bounds(3, 2, 0, 0, 1, 0), TO_THE_END));
+}
