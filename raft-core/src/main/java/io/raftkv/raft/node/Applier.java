@@ -43,6 +43,10 @@ final class Applier<R> implements LoopBody {
         long deadline() {
             return reads.getFirst().deadline();
         }
+
+        boolean includeQuery() {
+            return reads.stream().anyMatch(PendingReads.PendingRead::isQuery);
+        }
     }
 
     private final ConcurrentLinkedQueue<Job<R>> jobs = new ConcurrentLinkedQueue<>();
@@ -62,6 +66,9 @@ final class Applier<R> implements LoopBody {
 
     /** Bytes of the batches that were handed over and are not applied yet. */
     private final AtomicLong unappliedBytes = new AtomicLong();
+
+    /** Whether a snapshot was handed over and is not installed yet. */
+    private volatile boolean isInstalling;
 
     /** Whether the consensus loop has more entries and waits for room. */
     private volatile boolean isAwaited;
@@ -110,13 +117,24 @@ final class Applier<R> implements LoopBody {
 
     /** Replaces the state by the received snapshot after all earlier batches, then runs {@code done}. */
     void install(long lastIncludedIndex, Runnable done) {
+        isInstalling = true;
         jobs.add(new Install<>(lastIncludedIndex, done));
         loop.wake();
     }
 
-    void read(Readers later) {
-        waitingReaders.addAndGet(later.reads().size());
-        newReaders.add(later);
+    /**
+     * Serves reads when their index is applied. If it is already, and this loop has nothing to do, the calling
+     * consensus loop answers them, which avoids waking a thread. A state machine that has failed never finishes its
+     * job, so its state, which may be half changed, is never declared readable.
+     */
+    void read(Readers granted) {
+        boolean isIdle = unappliedBytes.get() == 0 && !isInstalling;
+        if (isIdle && granted.readIndex() <= appliedIndex && !granted.includeQuery()) {
+            granted.reads().forEach(read -> read.answer().complete(granted.readIndex()));
+            return;
+        }
+        waitingReaders.addAndGet(granted.reads().size());
+        newReaders.add(granted);
         loop.wake();
     }
 
@@ -151,6 +169,7 @@ final class Applier<R> implements LoopBody {
                     gathered.clear();
                     stateMachine.install(lastIncludedIndex);
                     appliedIndex = lastIncludedIndex;
+                    isInstalling = false;
                     done.run();
                 }
             }

@@ -27,7 +27,7 @@ final class ClientRequests<R> {
 
         record OfProposal<R>(ByteBuffer payload, CompletableFuture<R> answer) implements Arrival<R> {}
 
-        record OfRead<R>(CompletableFuture<Long> answer) implements Arrival<R> {}
+        record OfRead<R>(CompletableFuture<Long> answer, boolean isQuery) implements Arrival<R> {}
 
         record OfChange<R>(MembershipChange change, CompletableFuture<Configuration> answer) implements Arrival<R> {}
 
@@ -119,7 +119,7 @@ final class ClientRequests<R> {
                     proposals.add(payload, answer, now);
                 }
             }
-            case Arrival.OfRead<R>(var answer) -> reads.add(answer, now);
+            case Arrival.OfRead<R>(var answer, boolean isQuery) -> reads.add(answer, isQuery, now);
             case Arrival.OfChange<R>(var change, var answer) ->
                 heldChanges.add(new HeldChange(
                         change, answer, now + config.requestTimeout().toNanos()));

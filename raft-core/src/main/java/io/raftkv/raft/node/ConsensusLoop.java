@@ -199,6 +199,10 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         return status.withAppliedIndex(applier.appliedIndex());
     }
 
+    long term() {
+        return status.term();
+    }
+
     /** Why writes are refused for lack of disk space; empty while they are accepted. */
     String diskShortage() {
         return space.takesWrites() ? "" : space.describe();

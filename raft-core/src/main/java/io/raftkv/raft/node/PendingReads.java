@@ -16,8 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingReads {
 
-    /** A waiting read; {@code answer} is completed with the index that had to be applied. */
-    record PendingRead(CompletableFuture<Long> answer, long deadline) {}
+    /**
+     * A waiting read.
+     *
+     * @param answer completed with the index that had to be applied
+     * @param isQuery whether completing the answer evaluates a question on the state, which only the applier may do
+     */
+    record PendingRead(CompletableFuture<Long> answer, boolean isQuery, long deadline) {}
 
     /** Reads that share one request to the leader; {@code retryAt} is never after the first of their deadlines. */
     private record Asked(List<PendingRead> reads, long retryAt) {}
@@ -44,8 +49,8 @@ final class PendingReads {
         return size;
     }
 
-    void add(CompletableFuture<Long> answer, long now) {
-        waiting.add(new PendingRead(answer, now + timeoutNanos));
+    void add(CompletableFuture<Long> answer, boolean isQuery, long now) {
+        waiting.add(new PendingRead(answer, isQuery, now + timeoutNanos));
         size++;
     }
 

@@ -110,7 +110,7 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public CompletableFuture<Long> read() {
         var answer = new CompletableFuture<Long>();
-        return submit(new ClientRequests.Arrival.OfRead<>(answer), answer);
+        return submit(new ClientRequests.Arrival.OfRead<>(answer, /* isQuery= */ false), answer);
     }
 
     /**
@@ -123,9 +123,9 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public <T> CompletableFuture<T> query(Supplier<T> question) {
         var readable = new CompletableFuture<Long>();
-        // Attached before the request is queued, so it runs on the applier, which completes every successful read.
+        // Attached before the request is queued, so it runs on the applier, which completes every successful query.
         var answer = readable.thenApply(index -> question.get());
-        var unused = submit(new ClientRequests.Arrival.OfRead<>(readable), readable);
+        var unused = submit(new ClientRequests.Arrival.OfRead<>(readable, /* isQuery= */ true), readable);
         return answer;
     }
 
@@ -200,6 +200,11 @@ public final class RaftNode<R> implements AutoCloseable {
     /** The status of this node as of its last turn. */
     public RaftStatus status() {
         return consensus.status();
+    }
+
+    /** The term in {@link #status()}. Cheaper than that method, for callers that need it for each request. */
+    public long term() {
+        return consensus.term();
     }
 
     /**

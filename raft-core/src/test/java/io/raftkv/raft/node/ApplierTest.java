@@ -1,0 +1,85 @@
+package io.raftkv.raft.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.StorageException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The applier's thread is never started here, so a read that is done before {@code run} did not need it. */
+class ApplierTest {
+    private Applier<Long> applier;
+
+    @BeforeEach
+    void create(@TempDir Path directory) {
+        var disk = NioDisk.open(directory);
+        applier = new Applier<>(
+                new InMemoryStateMachine<>(disk, new Nothing()),
+                0,
+                1 << 20,
+                new SystemEnvironment("test", disk, new NoNetwork()),
+                new RaftMetrics(new SimpleMeterRegistry()),
+                () -> {},
+                failure -> {});
+        handOver(1);
+        applier.run(0);
+    }
+
+    @Test
+    void readOfAnAppliedIndexIsAnsweredAtOnce() {
+        assertThat(ask(1, false)).isCompletedWithValue(1L);
+    }
+
+    @Test
+    void readWaitsUntilItsIndexIsApplied() {
+        var read = ask(2, false);
+        applier.run(0);
+        assertThat(read).isNotDone();
+
+        handOver(2);
+        applier.run(0);
+        assertThat(read).isCompletedWithValue(2L);
+    }
+
+    @Test
+    void queryIsAnsweredOnlyByTheApplier() {
+        var query = ask(1, true);
+        assertThat(query).isNotDone();
+
+        applier.run(0);
+        assertThat(query).isCompletedWithValue(1L);
+    }
+
+    @Test
+    void readIsNotAnsweredDuringABatch() {
+        handOver(2);
+        assertThat(ask(1, false)).isNotDone();
+    }
+
+    @Test
+    void readIsNotAnsweredAfterTheStateMachineHasFailed() {
+        applier.install(5, () -> {});
+        assertThatThrownBy(() -> applier.run(0)).isInstanceOf(StorageException.class);
+
+        assertThat(ask(1, false)).isNotDone();
+    }
+
+    private void handOver(long index) {
+        var entry = LogEntry.noOp(index, 1);
+        applier.apply(new Applier.Batch<>(List.of(entry), List.of(new CompletableFuture<>()), entry.sizeInBytes()));
+    }
+
+    private CompletableFuture<Long> ask(long index, boolean isQuery) {
+        var answer = new CompletableFuture<Long>();
+        applier.read(new Applier.Readers(index, List.of(new PendingReads.PendingRead(answer, isQuery, 1))));
+        return answer;
+    }
+}
