@@ -13,7 +13,6 @@ import io.raftkv.server.api.LeaseService;
 import io.raftkv.server.api.LockService;
 import io.raftkv.server.api.MaintenanceService;
 import io.raftkv.server.api.ResponseHeaders;
-import io.raftkv.server.api.Retirement;
 import io.raftkv.server.api.SessionService;
 import io.raftkv.server.api.WatchService;
 import io.raftkv.server.auth.Accounts;
@@ -31,7 +30,6 @@ import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.members.MemberDirectory;
 import io.raftkv.server.observe.Meters;
-import io.raftkv.server.observe.Version;
 import io.raftkv.server.watch.Watches;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -40,6 +38,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -66,10 +65,7 @@ final class ClientServices {
     ClientServices(ServerConfig config, ClusterIdentity identity, Replica replica, Tokens tokens, OpenParts parts) {
         this.config = config;
         this.replica = replica;
-        this.headers = new ResponseHeaders(
-                identity.clusterId(),
-                identity.memberId(),
-                () -> replica.node().status().term());
+        this.headers = new ResponseHeaders(identity.clusterId(), identity.memberId(), replica.node()::term);
         this.level = new CommonLevel(replica.node(), replica.requests());
         this.parts = parts;
         this.tokens = tokens;
@@ -78,9 +74,11 @@ final class ClientServices {
     /**
      * Opens all services. May be called once.
      *
-     * @param retirement turns clients away from the data while this member is being removed
+     * @param isRetiring whether this member is about to be removed, and so must turn clients away from the data
      */
-    List<BindableService> open(MemberDirectory directory, MemberChanges changes, Retirement retirement, Meters meters) {
+    List<BindableService> open(
+            MemberDirectory directory, MemberChanges changes, BooleanSupplier isRetiring, Meters meters) {
+        replica.store().respondWith(headers::at);
         var leaderRequired = parts.add(new LeaderRequired(
                 replica.environment(),
                 () -> replica.node().status().leader() != 0,
@@ -92,11 +90,9 @@ final class ClientServices {
                         replica.requests(),
                         replica.alarms(),
                         changes,
-                        headers,
                         replica.answers(),
-                        Version.API,
                         meters.registry()),
-                new ClusterService(directory, changes, replica.store(), headers));
+                new ClusterService(directory, changes, replica.store()));
         var passwordThreads = passwordThreads();
         parts.add(passwordThreads::shutdownNow);
         var passwords = new PasswordWorker(new Passwords(config.auth().bcryptCost()), passwordThreads);
@@ -104,17 +100,11 @@ final class ClientServices {
         var authentication = new Authentication(
                 replica.requests(), replica.store(), logins, config.auth().commonNames());
         var aboutUsers = new AuthService(
-                new Accounts(replica.requests(), replica.store(), level, passwords),
-                logins,
-                headers,
-                () -> replica.store().state().revision());
-        return Stream.concat(
-                        Stream.concat(aboutTheData(meters), Stream.of(aboutUsers))
-                                .map(retirement::on),
-                        aboutTheCluster)
-                .map(authentication::on)
-                .map(leaderRequired::on)
-                .toList();
+                new Accounts(replica.requests(), replica.store(), level, passwords), logins, replica.store()::header);
+        var untilRetired = Stream.concat(aboutTheData(meters), Stream.of(aboutUsers))
+                .map(service -> leaderRequired.on(authentication.on(service), isRetiring));
+        var always = aboutTheCluster.map(authentication::on).map(leaderRequired::on);
+        return Stream.concat(untilRetired, always).toList();
     }
 
     /** Half of the processors stay free for other work, no matter how many clients log in. */
@@ -135,14 +125,10 @@ final class ClientServices {
         var leases = leases();
         var waiting = new Waiting(new Line(replica.requests(), watches), leases);
         return Stream.of(
-                sessions.recognizedBy(new KvService(replica.requests(), replica.answers(), headers)),
+                sessions.recognizedBy(new KvService(replica.requests(), replica.answers())),
                 sessions,
                 new WatchService(watches),
-                new LeaseService(
-                        leases,
-                        replica.answers(),
-                        headers,
-                        () -> replica.store().state().revision()),
+                new LeaseService(leases, replica.answers(), replica.store()::header),
                 new LockService(waiting, replica.requests(), headers),
                 new ElectionService(waiting, headers));
     }

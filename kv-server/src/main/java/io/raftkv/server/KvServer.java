@@ -5,7 +5,6 @@ import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.node.SystemEnvironment;
 import io.raftkv.raft.node.TraceFile;
@@ -17,8 +16,8 @@ import io.raftkv.raft.transport.GrpcTransportConfig;
 import io.raftkv.raft.transport.ListenException;
 import io.raftkv.server.api.ClientPorts;
 import io.raftkv.server.api.PeerDiscoveryService;
-import io.raftkv.server.api.Retirement;
 import io.raftkv.server.auth.Tokens;
+import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.faults.AdjustableClock;
@@ -75,7 +74,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,9 +107,6 @@ public final class KvServer implements AutoCloseable {
 
     /** There are at most two files. */
     private static final long MAX_TRACE_FILE_BYTES = 32L << 20;
-
-    /** The pause between two attempts of an operation that waits for other members. */
-    private static final int PAUSE_MILLIS = 100;
 
     private final OpenParts parts;
     private final RaftNode<KvResult> node;
@@ -167,8 +163,8 @@ public final class KvServer implements AutoCloseable {
     }
 
     private static KvServer open(ServerConfig config, LongSupplier clock, OpenParts parts) {
-        var certificateExpiry = parts.add(new CertificateExpiry(config));
-        certificateExpiry.start();
+        var certificateExpiry = new CertificateExpiry(config);
+        parts.repeat("certificate-expiry", Duration.ZERO, Duration.ofDays(1), certificateExpiry::look);
         var tokens = Tokens.of(config.auth().tokens());
         var peerClient = new PeerClient(config.peerSecurity());
         var enrolment = new Enrolment(config, peerClient);
@@ -210,7 +206,7 @@ public final class KvServer implements AutoCloseable {
         }
         enrolment.started(identity);
         store.compaction().start(environment);
-        parts.add(new FreeSpaceWatch(environment, rocks, node)).start();
+        parts.run(environment, "free-space", new FreeSpaceWatch(rocks, node));
 
         var quota = new SpaceQuota(config.upkeep().quotaBytes(), store::sizeInBytes);
         var replicated = new ReplicatedStore(
@@ -222,48 +218,48 @@ public final class KvServer implements AutoCloseable {
                         quota)
                 .readableAfter(node.read().handle((index, noLeader) -> null));
         var alarms = new Alarms(replicated, store, new CommonLevel(node, replicated));
-        parts.add(new QuotaWatch(environment, store, quota, alarms, identity.memberId()))
-                .start();
-        parts.add(new AutoCompaction(
-                        environment, config.upkeep().retention(), () -> isLeader(node.status()), store, replicated))
-                .start();
+        parts.run(environment, "quota", new QuotaWatch(store, quota, alarms, identity.memberId()));
+        var retention = config.upkeep().retention();
+        if (!retention.equals(Retention.EVERYTHING)) {
+            BooleanSupplier isLeader = () -> node.status().role() == RoleName.LEADER;
+            parts.run(environment, "auto-compaction", new AutoCompaction(retention, isLeader, store, replicated));
+        }
         var replica = new Replica(environment, node, store, replicated, alarms, answers);
-        parts.add(new MemberAnnouncement(replicated, identity, config.client().advertise()))
-                .start();
-        var directory = new MemberDirectory(node, replicated, identity.founderNames(), KvServer::pause);
+        var announcement =
+                new MemberAnnouncement(replicated, identity, config.client().advertise());
+        parts.repeat("announcement", Duration.ZERO, Duration.ofSeconds(1), announcement::attempt);
+        var directory = new MemberDirectory(node, replicated, identity.founderNames());
         var changes = new MemberChanges(
                 node,
                 directory,
                 replicated,
                 new MemberIds(identity.clusterId(), new SecureRandom()),
                 config.limits().maxLearners(),
-                config.limits().memberSafety(),
-                KvServer::pause);
+                config.limits().memberSafety());
         discovery.open(
                 node::status, directory, new Enlistment(directory, changes, replicated), replicated::hashOnceApplied);
-        var removalWatch = parts.add(new RemovalWatch(node, directory, identity, peerClient));
-        removalWatch.start(config.timers().electionTimeout());
+        var removalWatch = new RemovalWatch(node, directory, identity, peerClient);
+        var halfATimeout = config.timers().electionTimeout().dividedBy(2);
+        parts.repeat("removal-watch", halfATimeout, halfATimeout, removalWatch::look);
 
         var handover = new Handover(node, clock, config.timers().electionTimeout());
-        var retirementWatch = parts.add(new RetirementWatch(node, replicated, handover));
+        var retirementWatch = new RetirementWatch(node, store, handover);
         retirementWatch.start();
-        parts.add(new PeerUrlWatch(node, config.peer(), transport::reachedAt, peerClient, changes))
-                .start();
+        var urlWatch = new PeerUrlWatch(
+                node, config.peer().advertise(), config.peer().listen(), transport::reachedAt, peerClient, changes);
+        parts.repeat("peer-url-watch", PeerUrlWatch.BETWEEN_LOOKS, PeerUrlWatch.BETWEEN_LOOKS, urlWatch::look);
         new DiskUse(config.dataDir())
                 .register(meters.registry(), store, config.upkeep().quotaBytes());
         certificateExpiry.register(meters.registry());
         alarms.register(meters.registry());
         var services = new ClientServices(config, identity, replica, tokens, parts)
-                .open(directory, changes, new Retirement(retirementWatch::isRetiring), meters);
-        var corruptionCheck = parts.add(new CorruptionCheck(
-                environment,
-                node::status,
-                store,
-                replicated,
-                new PeerHashSurvey(node, identity, peerClient),
-                alarms,
-                config.upkeep().corruptCheckTime()));
-        corruptionCheck.start();
+                .open(directory, changes, retirementWatch::isRetiring, meters);
+        var checkTime = config.upkeep().corruptCheckTime();
+        var hashes = new PeerHashSurvey(node, identity, peerClient);
+        var corruptionCheck = new CorruptionCheck(node::status, store, replicated, hashes, alarms, checkTime);
+        if (checkTime.isPositive()) {
+            parts.run(environment, "corruption-check", corruptionCheck);
+        }
         if (config.upkeep().initialCorruptCheck()) {
             InitialCorruptCheck.run(corruptionCheck, replicated, identity);
         }
@@ -322,10 +318,6 @@ public final class KvServer implements AutoCloseable {
         parts.close();
     }
 
-    private static boolean isLeader(RaftStatus status) {
-        return status.role() == RoleName.LEADER;
-    }
-
     private static LongSupplier clockOf(ServerConfig config) {
         if (config.faultInjection() == ServerConfig.FaultInjection.DISABLED) {
             return System::nanoTime;
@@ -356,11 +348,6 @@ public final class KvServer implements AutoCloseable {
         int threads = 2 * Math.max(2, Runtime.getRuntime().availableProcessors());
         return Executors.newFixedThreadPool(
                 threads, Thread.ofPlatform().name("read-", 0).daemon().factory());
-    }
-
-    private static CompletableFuture<Void> pause() {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private static RaftNodeConfig nodeConfig(ServerConfig config, ClusterIdentity identity) {

@@ -1,7 +1,11 @@
 package io.raftkv.server;
 
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.LoopBody;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +23,38 @@ final class OpenParts implements AutoCloseable {
     synchronized <T extends AutoCloseable> T add(T part) {
         parts.push(part);
         return part;
+    }
+
+    /** Runs a loop until {@link #close}. */
+    void run(Environment environment, String name, LoopBody body) {
+        add(environment.newLoop(name, body)).start();
+    }
+
+    /**
+     * Repeats a check on its own thread, until the check returns false or the parts are closed. Unlike the body of a
+     * loop, it may wait for other servers, because closing does not wait for it.
+     */
+    void repeat(String name, Duration firstPause, Duration pause, BooleanSupplier check) {
+        var thread = Thread.ofPlatform().name(name).daemon().start(() -> {
+            try {
+                Thread.sleep(firstPause);
+                while (mustRepeat(name, check)) {
+                    Thread.sleep(pause);
+                }
+            } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        add(thread::interrupt);
+    }
+
+    private static boolean mustRepeat(String name, BooleanSupplier check) {
+        try {
+            return check.getAsBoolean();
+        } catch (RuntimeException e) {
+            LOG.warn("a regular check failed, will try again check={}", name, e);
+            return true;
+        }
     }
 
     /** Closes every part, even if closing another one fails. The second call has no effect. */

@@ -1,5 +1,7 @@
 package io.raftkv.server.api;
 
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -23,6 +25,11 @@ final class Answers {
     private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
 
     private Answers() {}
+
+    /** Sends a response when it is available. */
+    static <A> void send(CompletableFuture<A> response, StreamObserver<A> observer) {
+        send(response, Function.identity(), observer);
+    }
 
     /** Sends {@code outcome} when it is available, after converting it with {@code complete}. */
     static <T, A> void send(CompletableFuture<T> outcome, Function<T, A> complete, StreamObserver<A> observer) {
@@ -49,6 +56,12 @@ final class Answers {
         call.setOnCloseHandler(room::close);
         call.setOnCancelHandler(room::close);
         return room;
+    }
+
+    /** Ends a call before its request is read. */
+    static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {
+        call.close(status, new Metadata());
+        return new ServerCall.Listener<>() {};
     }
 
     /** The status for the cause of a failure. */

@@ -41,25 +41,23 @@ import io.raftkv.server.auth.Accounts;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.proto.InternalRequest;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** etcd's Auth service. */
 public final class AuthService extends AuthGrpc.AuthImplBase {
     private final Accounts accounts;
     private final Logins logins;
-    private final ResponseHeaders headers;
-    private final LongSupplier revision;
+    private final Supplier<ResponseHeader> headers;
 
     /**
      * Serves the users and roles of this member's cluster.
      *
-     * @param revision provides the store's revision on this member
+     * @param headers creates a header with this member's current revision
      */
-    public AuthService(Accounts accounts, Logins logins, ResponseHeaders headers, LongSupplier revision) {
+    public AuthService(Accounts accounts, Logins logins, Supplier<ResponseHeader> headers) {
         this.accounts = accounts;
         this.logins = logins;
         this.headers = headers;
-        this.revision = revision;
     }
 
     @Override
@@ -67,7 +65,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Answers.send(
                 logins.authenticate(request.getName(), request.getPassword()),
                 token -> AuthenticateResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(headers.get())
                         .setToken(token)
                         .build(),
                 observer);
@@ -78,7 +76,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Answers.send(
                 accounts.status(),
                 state -> AuthStatusResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(headers.get())
                         .setEnabled(state.isEnabled())
                         .setAuthRevision(state.revision())
                         .build(),
@@ -108,7 +106,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Answers.send(
                 accounts.addUser(request, Authentication.caller()),
                 added -> AuthUserAddResponse.newBuilder()
-                        .setHeader(header(added))
+                        .setHeader(added.getHeader())
                         .build(),
                 observer);
     }
@@ -119,7 +117,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Answers.send(
                 accounts.changePassword(request, Authentication.caller()),
                 changed -> AuthUserChangePasswordResponse.newBuilder()
-                        .setHeader(header(changed))
+                        .setHeader(changed.getHeader())
                         .build(),
                 observer);
     }
@@ -156,7 +154,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Answers.send(
                 accounts.rolesOf(request.getName(), Authentication.caller()),
                 roles -> AuthUserGetResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(headers.get())
                         .addAllRoles(roles)
                         .build(),
                 observer);
@@ -167,7 +165,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Answers.send(
                 accounts.users(Authentication.caller()),
                 users -> AuthUserListResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(headers.get())
                         .addAllUsers(users)
                         .build(),
                 observer);
@@ -218,7 +216,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Answers.send(
                 accounts.permissionsOf(request.getRole(), Authentication.caller()),
                 permissions -> AuthRoleGetResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(headers.get())
                         .addAllPerm(permissions)
                         .build(),
                 observer);
@@ -229,7 +227,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Answers.send(
                 accounts.roles(Authentication.caller()),
                 roles -> AuthRoleListResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(headers.get())
                         .addAllRoles(roles)
                         .build(),
                 observer);
@@ -238,14 +236,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private <A> void change(
             InternalRequest.Builder request, Function<ResponseHeader, A> answer, StreamObserver<A> observer) {
         Answers.send(
-                accounts.change(request, Authentication.caller()), changed -> answer.apply(header(changed)), observer);
-    }
-
-    private ResponseHeader header(AuthStatusResponse changed) {
-        return headers.at(changed.getHeader().getRevision());
-    }
-
-    private ResponseHeader header() {
-        return headers.at(revision.getAsLong());
+                accounts.change(request, Authentication.caller()),
+                changed -> answer.apply(changed.getHeader()),
+                observer);
     }
 }

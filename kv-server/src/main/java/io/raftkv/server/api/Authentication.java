@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out who makes a call, by its token or the common name of the client's certificate, and refuses calls for which
  * the user lacks the {@link CallRights}. Services get the user from {@link #caller()}.
  *
- * <p>This member may not have applied the login of a user yet, who came from another member. So a call with an unknown
+ * <p>If a user has logged in at another member, this member may not have applied that yet. So a call with an unknown
  * token waits until this member has applied everything that was committed before.
  */
 public final class Authentication implements ServerInterceptor {
@@ -103,7 +103,7 @@ public final class Authentication implements ServerInterceptor {
         try {
             check(arrived.rights(), new Access(state, caller));
         } catch (KvException refused) {
-            return refuse(arrived.call(), refused);
+            return Answers.refuse(arrived.call(), Answers.statusOf(refused));
         }
         var listener = caller.equals(Caller.ANONYMOUS)
                 ? arrived.next().startCall(arrived.call(), arrived.headers())
@@ -136,11 +136,6 @@ public final class Authentication implements ServerInterceptor {
             case USER, OF_REQUEST, ROOT_FOR_CHANGES -> access.requireUser();
             case ROOT, ROOT_BY_LATEST_RIGHTS -> access.requireRoot();
         }
-    }
-
-    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, KvException refused) {
-        call.close(Answers.statusOf(refused), new Metadata());
-        return new ServerCall.Listener<>() {};
     }
 
     private static @Nullable String token(Metadata headers) {

@@ -2,7 +2,6 @@ package io.raftkv.server.api;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -165,11 +164,8 @@ public final class ClientPorts implements AutoCloseable {
         }
         int maxMessageBytes = config.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES;
         var connections = config.clientConnections();
-        var unimplemented = new UnimplementedServices();
-        // The first one is closest to the service.
-        var interceptors = List.<ServerInterceptor>of(unimplemented, calls);
         var json = new JsonMethods(services.stream()
-                .map(service -> ServerInterceptors.intercept(service, interceptors))
+                .map(service -> ServerInterceptors.intercept(service, calls))
                 .toList());
         Supplier<List<ChannelHandler>> jsonHandlers = connections.json() == ClientConnections.Json.SERVED
                 ? () -> JsonConnection.handlers(json, maxMessageBytes)
@@ -187,13 +183,13 @@ public final class ClientPorts implements AutoCloseable {
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance())
                 .addStreamTracerFactory(callLimit.largeRequests())
-                .fallbackHandlerRegistry(unimplemented);
-        interceptors.forEach(builder::intercept);
+                .fallbackHandlerRegistry(new UnimplementedServices())
+                .intercept(calls);
         if (connections.pingInterval().isPositive()) {
             builder.keepAliveTime(connections.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
                     .keepAliveTimeout(connections.pingTimeout().toNanos(), TimeUnit.NANOSECONDS);
         }
-        services.forEach(service -> builder.addService(RequestReading.of(service)));
+        services.forEach(service -> builder.addService(RequestReader.of(service)));
         var server = builder.build();
         CallRights.requireFor(server.getServices());
         try {

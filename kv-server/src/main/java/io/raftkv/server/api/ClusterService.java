@@ -12,7 +12,6 @@ import io.raftkv.client.proto.etcdserverpb.MemberRemoveRequest;
 import io.raftkv.client.proto.etcdserverpb.MemberRemoveResponse;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateRequest;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateResponse;
-import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.server.members.Member;
 import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.members.MemberDirectory;
@@ -26,14 +25,12 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final MemberDirectory directory;
     private final MemberChanges changes;
     private final MvccStore store;
-    private final ResponseHeaders headers;
 
     /** Serves requests about the members of this cluster. */
-    public ClusterService(MemberDirectory directory, MemberChanges changes, MvccStore store, ResponseHeaders headers) {
+    public ClusterService(MemberDirectory directory, MemberChanges changes, MvccStore store) {
         this.directory = directory;
         this.changes = changes;
         this.store = store;
-        this.headers = headers;
     }
 
     @Override
@@ -41,7 +38,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Answers.send(
                 request.getLinearizable() ? directory.latest() : directory.known(),
                 roster -> MemberListResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(store.header())
                         .addAllMembers(print(roster))
                         .build(),
                 observer);
@@ -53,7 +50,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Answers.send(
                 changes.add(request.getPeerURLsList(), role),
                 added -> MemberAddResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(store.header())
                         .setMember(print(added.member()))
                         .addAllMembers(print(added.roster()))
                         .build(),
@@ -65,7 +62,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Answers.send(
                 changes.remove(request.getID()),
                 roster -> MemberRemoveResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(store.header())
                         .addAllMembers(print(roster))
                         .build(),
                 observer);
@@ -76,7 +73,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Answers.send(
                 changes.move(request.getID(), request.getPeerURLsList()),
                 roster -> MemberUpdateResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(store.header())
                         .addAllMembers(print(roster))
                         .build(),
                 observer);
@@ -87,14 +84,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Answers.send(
                 changes.promote(request.getID()),
                 roster -> MemberPromoteResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(store.header())
                         .addAllMembers(print(roster))
                         .build(),
                 observer);
-    }
-
-    private ResponseHeader header() {
-        return headers.at(store.state().revision());
     }
 
     private static List<io.raftkv.client.proto.etcdserverpb.Member> print(Roster roster) {

@@ -73,7 +73,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                                 ? CompletableFuture.failedFuture(new KvException(KvError.NOBODY_ELECTED))
                                 : CompletableFuture.completedFuture(first)),
                 first -> LeaderResponse.newBuilder()
-                        .setHeader(headers.at(first.getHeader().getRevision()))
+                        .setHeader(first.getHeader())
                         .setKv(first.getKvs(0))
                         .build(),
                 observer);

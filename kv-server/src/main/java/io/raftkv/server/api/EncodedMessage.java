@@ -4,12 +4,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
 /** An already encoded response, in the form that gRPC reads. */
-final class EncodedMessage extends InputStream implements Drainable, KnownLength {
+final class EncodedMessage extends FilterInputStream implements Drainable, KnownLength {
 
     /** Passes encoded responses on unchanged. */
     enum Marshaller implements MethodDescriptor.Marshaller<ByteString> {
@@ -26,12 +27,11 @@ final class EncodedMessage extends InputStream implements Drainable, KnownLength
         }
     }
 
-    private final InputStream bytes;
     private final ByteString encoded;
 
     private EncodedMessage(ByteString encoded) {
+        super(encoded.newInput());
         this.encoded = encoded;
-        this.bytes = encoded.newInput();
     }
 
     /** Writes the entire message. Call this only if nothing was read before. */
@@ -39,20 +39,5 @@ final class EncodedMessage extends InputStream implements Drainable, KnownLength
     public int drainTo(OutputStream target) throws IOException {
         encoded.writeTo(target);
         return encoded.size();
-    }
-
-    @Override
-    public int read() throws IOException {
-        return bytes.read();
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-        return bytes.read(target, offset, length);
-    }
-
-    @Override
-    public int available() throws IOException {
-        return bytes.available();
     }
 }

@@ -24,34 +24,27 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     private final ReplicatedStore store;
     private final AnswerMemory memory;
-    private final ResponseHeaders headers;
 
     /**
      * Serves this member's store.
      *
      * @param memory limits the memory of responses
      */
-    public KvService(ReplicatedStore store, AnswerMemory memory, ResponseHeaders headers) {
+    public KvService(ReplicatedStore store, AnswerMemory memory) {
         this.store = store.as(Caller.ANONYMOUS);
         this.memory = memory;
-        this.headers = headers;
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
-        Answers.send(
-                Authentication.as(store).range(request, Answers.roomFor(observer, memory)),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(Authentication.as(store).range(request, Answers.roomFor(observer, memory)), observer);
     }
 
     @Override
     public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> observer) {
         try {
             var call = (ServerCallStreamObserver<RangeStreamResponse>) observer;
-            RangeStream.send(Authentication.as(store).rangeInParts(request), call, memory, headers);
+            new RangeStream(Authentication.as(store).rangeInParts(request), call, memory).start();
         } catch (KvException refused) {
             observer.onError(Answers.statusOf(refused).asRuntimeException());
         }
@@ -60,12 +53,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
         var room = Answers.roomFor(observer, memory);
-        Answers.send(
-                SessionService.write(Authentication.as(store), written -> written.put(request, room)),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(SessionService.write(Authentication.as(store), written -> written.put(request, room)), observer);
     }
 
     @Override
@@ -73,30 +61,17 @@ public final class KvService extends KVGrpc.KVImplBase {
         var room = Answers.roomFor(observer, memory);
         Answers.send(
                 SessionService.write(Authentication.as(store), written -> written.deleteRange(request, room)),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
                 observer);
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
         var room = Answers.roomFor(observer, memory);
-        Answers.send(
-                SessionService.write(Authentication.as(store), written -> written.txn(request, room)),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(SessionService.write(Authentication.as(store), written -> written.txn(request, room)), observer);
     }
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> observer) {
-        Answers.send(
-                Authentication.as(store).compact(request),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(Authentication.as(store).compact(request), observer);
     }
 }

@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
  * <p>A member that has just started does not know its leader yet. It delays calls until it does, because some clients,
  * such as {@code etcdctl watch}, give up when they are refused.
  */
-public final class LeaderRequired implements ServerInterceptor, AutoCloseable {
+public final class LeaderRequired implements AutoCloseable {
 
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
@@ -60,12 +60,25 @@ public final class LeaderRequired implements ServerInterceptor, AutoCloseable {
 
     /** The same service with this check. */
     public BindableService on(BindableService service) {
-        return () -> ServerInterceptors.intercept(service, this);
+        return on(service, () -> false);
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    /**
+     * Like {@link #on(BindableService)}, but refuses all clients while this member is about to be removed, because it
+     * might not learn the outcome of requests that it forwards. The refusal tells clients that nothing has happened, so
+     * they use another member.
+     */
+    public BindableService on(BindableService service, BooleanSupplier isRetiring) {
+        return () -> ServerInterceptors.intercept(service, new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                return isRetiring.getAsBoolean() ? Answers.refuse(call, NO_LEADER) : admit(call, headers, next);
+            }
+        });
+    }
+
+    private <Q, A> ServerCall.Listener<Q> admit(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         if (!"true".equals(headers.get(HAS_LEADER))) {
             return next.startCall(call, headers);
         }
@@ -73,8 +86,7 @@ public final class LeaderRequired implements ServerInterceptor, AutoCloseable {
             return serve(call, headers, next);
         }
         if (!isStarting) {
-            call.close(NO_LEADER, new Metadata());
-            return new ServerCall.Listener<>() {};
+            return Answers.refuse(call, NO_LEADER);
         }
         var waiting = new HeldCall<>(call, () -> serve(call, headers, next));
         held.add(waiting);

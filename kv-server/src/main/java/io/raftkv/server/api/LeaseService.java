@@ -19,7 +19,7 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.lease.Leases;
 import io.raftkv.server.rights.Caller;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** etcd's Lease service. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
@@ -29,60 +29,38 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     private final Leases leases;
     private final AnswerMemory memory;
-    private final ResponseHeaders headers;
-    private final LongSupplier revision;
+    private final Supplier<ResponseHeader> headers;
 
     /**
      * Serves the leases of this member's cluster.
      *
      * @param memory limits the memory of responses
-     * @param revision provides the store's revision on this member
+     * @param headers creates a header with this member's current revision
      */
-    public LeaseService(Leases leases, AnswerMemory memory, ResponseHeaders headers, LongSupplier revision) {
+    public LeaseService(Leases leases, AnswerMemory memory, Supplier<ResponseHeader> headers) {
         this.leases = leases;
         this.memory = memory;
         this.headers = headers;
-        this.revision = revision;
     }
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
-        Answers.send(
-                leases.grant(request, Authentication.caller()),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(leases.grant(request, Authentication.caller()), observer);
     }
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
-        Answers.send(
-                leases.revoke(request, Authentication.caller()),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(leases.revoke(request, Authentication.caller()), observer);
     }
 
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
-        Answers.send(
-                leases.timeToLive(request, Authentication.caller(), Answers.roomFor(observer, memory)),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(leases.timeToLive(request, Authentication.caller(), Answers.roomFor(observer, memory)), observer);
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
-        Answers.send(
-                leases.all(Authentication.caller(), Answers.roomFor(observer, memory)),
-                answer -> answer.toBuilder()
-                        .setHeader(headers.at(answer.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(leases.all(Authentication.caller(), Answers.roomFor(observer, memory)), observer);
     }
 
     @Override
@@ -117,7 +95,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             }
             // Read before the renewal: the lease may end directly after it, and a client must not believe that it still
             // held the lease at the revision that deleted its keys.
-            var header = headers.at(revision.getAsLong());
+            var header = headers.get();
             var unused = leases.keepAlive(request.getID(), caller).whenComplete((ttl, failure) -> {
                 if (failure == null) {
                     answer(header, request.getID(), ttl);

@@ -47,7 +47,7 @@ public final class LockService extends LockGrpc.LockImplBase {
                                 .setKey(request.getKey())
                                 .build()),
                 deleted -> UnlockResponse.newBuilder()
-                        .setHeader(headers.at(deleted.getHeader().getRevision()))
+                        .setHeader(deleted.getHeader())
                         .build(),
                 observer);
     }

@@ -29,6 +29,7 @@ import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.StoreSize;
 import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.observe.Health;
+import io.raftkv.server.observe.Version;
 import io.raftkv.server.state.FrozenStore;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
@@ -42,15 +43,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final ReplicatedStore replicated;
     private final Alarms alarms;
     private final MemberChanges members;
-    private final ResponseHeaders headers;
-    private final String apiVersion;
     private final SnapshotSender snapshots;
 
     /**
      * Serves requests about this member.
      *
      * @param answers limits the memory of responses
-     * @param apiVersion the reported API version, from which clients derive the available features
      * @param registry receives the meters for backups
      */
     public MaintenanceService(
@@ -59,19 +57,15 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             ReplicatedStore replicated,
             Alarms alarms,
             MemberChanges members,
-            ResponseHeaders headers,
             AnswerMemory answers,
-            String apiVersion,
             MeterRegistry registry) {
         this.node = node;
         this.store = store;
         this.replicated = replicated;
         this.alarms = alarms;
         this.members = members;
-        this.headers = headers;
-        this.apiVersion = apiVersion;
         this.snapshots =
-                new SnapshotSender(store, answers, this::database, apiVersion, SnapshotSender.MAX_PAUSE, registry);
+                new SnapshotSender(store, answers, this::database, Version.API, SnapshotSender.MAX_PAUSE, registry);
     }
 
     private EtcdDatabase database(FrozenStore frozen) {
@@ -85,12 +79,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
 
     private StatusResponse status(StoreSize size) {
-        var header = headers.at(store.state().revision());
+        var header = store.header();
         RaftStatus status = node.status();
         var response = StatusResponse.newBuilder()
                 .setHeader(header)
-                .setVersion(apiVersion)
-                .setStorageVersion(apiVersion)
+                .setVersion(Version.API)
+                .setStorageVersion(Version.API)
                 .setDbSize(size.bytes())
                 .setDbSizeInUse(size.liveBytes())
                 .setDbSizeQuota(size.quotaBytes())
@@ -123,22 +117,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
-        Answers.send(
-                alarms.request(request),
-                response -> response.toBuilder()
-                        .setHeader(headers.at(response.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(alarms.request(request), observer);
     }
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> observer) {
-        Answers.send(
-                replicated.hashOfEverything(),
-                hash -> hash.toBuilder()
-                        .setHeader(headers.at(hash.getHeader().getRevision()))
-                        .build(),
-                observer);
+        Answers.send(replicated.hashOfEverything(), observer);
     }
 
     @Override
@@ -146,10 +130,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         Answers.send(
                 replicated.hash(request.getRevision()),
                 hash -> HashKVResponse.newBuilder()
-                        .setHeader(headers.at(
-                                request.getRevision() <= 0
-                                        ? hash.revision()
-                                        : store.state().revision()))
+                        .setHeader(request.getRevision() <= 0 ? store.header(hash.revision()) : store.header())
                         .setHash(hash.hash())
                         .setCompactRevision(hash.compactedRevision())
                         .setHashRevision(hash.revision())
@@ -169,7 +150,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         Answers.send(
                 replicated.reclaim(),
                 reclaimed -> DefragmentResponse.newBuilder()
-                        .setHeader(headers.at(store.state().revision()))
+                        .setHeader(store.header())
                         .build(),
                 observer);
     }
@@ -179,7 +160,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         Answers.send(
                 members.moveLeader(request.getTargetID()),
                 moved -> MoveLeaderResponse.newBuilder()
-                        .setHeader(headers.at(store.state().revision()))
+                        .setHeader(store.header())
                         .build(),
                 observer);
     }

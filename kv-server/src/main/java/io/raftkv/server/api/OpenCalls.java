@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * All open calls of the client ports, so that each gets a definite status when the server stops. gRPC would end them
- * with {@code CANCELLED}, after which etcd's Go client repeats even writes. After {@code UNAVAILABLE} it repeats only
+ * The first interceptor of every call. It refuses calls beyond the {@link CallLimit}, and malformed requests. It
+ * also keeps all open calls, so that each gets a definite status when the server stops. gRPC would end them with
+ * {@code CANCELLED}, after which etcd's Go client repeats even writes. After {@code UNAVAILABLE} it repeats only
  * reads. Thread-safe.
  */
 final class OpenCalls implements ServerInterceptor {
@@ -65,8 +66,7 @@ final class OpenCalls implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         var method = call.getMethodDescriptor();
         if (!limit.begin(method)) {
-            call.close(CallLimit.REFUSAL, new Metadata());
-            return new ServerCall.Listener<>() {};
+            return Answers.refuse(call, CallLimit.REFUSAL);
         }
         var open = new OpenCall<>(call);
         ServerCall.Listener<Q> listener;
@@ -79,6 +79,25 @@ final class OpenCalls implements ServerInterceptor {
         calls.add(open);
         open.endUnlessServed();
         return new SimpleForwardingServerCallListener<>(listener) {
+            private boolean isMalformed;
+
+            @Override
+            public void onMessage(Q message) {
+                if (message instanceof Status refusal) { // see RequestReader
+                    isMalformed = true;
+                    open.close(refusal, new Metadata());
+                } else {
+                    super.onMessage(message);
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!isMalformed) {
+                    super.onHalfClose();
+                }
+            }
+
             @Override
             public void onComplete() {
                 calls.remove(open);
@@ -127,19 +146,18 @@ final class OpenCalls implements ServerInterceptor {
             if (!hasEnded) {
                 hasEnded = true;
                 limit.explain(status);
-                if (hadNoEffect(status)) {
+                var method = getMethodDescriptor().getFullMethodName();
+                if (hadNoEffect(status, method)) {
                     trailers.put(EFFECT, "none");
                 }
-                super.close(status, trailers);
+                super.close(UnimplementedServices.explain(status, method), trailers);
             }
         }
 
         /** A physical compaction can fail for lack of space after the cluster has agreed on it. */
-        private boolean hadNoEffect(Status status) {
+        private static boolean hadNoEffect(Status status, String method) {
             return KvError.NO_SPACE.text().equals(status.getDescription())
-                    && !getMethodDescriptor()
-                            .getFullMethodName()
-                            .equals(KVGrpc.getCompactMethod().getFullMethodName());
+                    && !method.equals(KVGrpc.getCompactMethod().getFullMethodName());
         }
 
         synchronized void endUnlessServed() {

@@ -16,7 +16,6 @@ final class RangeStream {
     private final RangeParts parts;
     private final ServerCallStreamObserver<RangeStreamResponse> call;
     private final AnswerMemory memory;
-    private final ResponseHeaders headers;
 
     /** The memory of the part that is being read or sent. */
     private AnswerMemory.@Nullable Share share;
@@ -24,28 +23,18 @@ final class RangeStream {
     private boolean isReading;
     private boolean hasEnded;
 
-    private RangeStream(
-            RangeParts parts,
-            ServerCallStreamObserver<RangeStreamResponse> call,
-            AnswerMemory memory,
-            ResponseHeaders headers) {
+    RangeStream(RangeParts parts, ServerCallStreamObserver<RangeStreamResponse> call, AnswerMemory memory) {
         this.parts = parts;
         this.call = call;
         this.memory = memory;
-        this.headers = headers;
     }
 
     /** Starts sending. */
-    static void send(
-            RangeParts parts,
-            ServerCallStreamObserver<RangeStreamResponse> call,
-            AnswerMemory memory,
-            ResponseHeaders headers) {
-        var stream = new RangeStream(parts, call, memory, headers);
-        call.setOnCancelHandler(stream::end);
-        call.setOnCloseHandler(stream::end);
-        call.setOnReadyHandler(stream::sendNext);
-        stream.sendNext();
+    void start() {
+        call.setOnCancelHandler(this::end);
+        call.setOnCloseHandler(this::end);
+        call.setOnReadyHandler(this::sendNext);
+        sendNext();
     }
 
     private void sendNext() {
@@ -70,12 +59,7 @@ final class RangeStream {
 
     private void send(RangeResponse part) {
         boolean isLast = !parts.hasNext();
-        var response = isLast
-                ? part.toBuilder()
-                        .setHeader(headers.at(part.getHeader().getRevision()))
-                        .build()
-                : part;
-        call.onNext(RangeStreamResponse.newBuilder().setRangeResponse(response).build());
+        call.onNext(RangeStreamResponse.newBuilder().setRangeResponse(part).build());
         if (isLast) {
             call.onCompleted();
             return;

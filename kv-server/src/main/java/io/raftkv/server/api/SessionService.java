@@ -17,7 +17,6 @@ import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SessionTicket;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.KvError;
-import io.raftkv.server.mvcc.KvException;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -49,15 +48,9 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
                 observer);
     }
 
-    /**
-     * Makes a request only if all members support sessions. During an upgrade, a log entry about a session would stop
-     * the members that still run an older release.
-     */
+    /** Makes a request only if all members support sessions. */
     private <T> CompletableFuture<T> onceKnown(Supplier<CompletableFuture<T>> request) {
-        return level.hasReached(CommonLevel.SESSIONS)
-                .thenCompose(isKnown -> isKnown
-                        ? request.get()
-                        : CompletableFuture.failedFuture(new KvException(KvError.SESSIONS_NOT_READY)));
+        return level.ifReached(CommonLevel.SESSIONS, KvError.SESSIONS_NOT_READY, request);
     }
 
     /**
@@ -99,10 +92,8 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
                         .withValue(CURRENT, new WriteOfSession(SessionService.this, SessionTicket.parse(header)));
                 return Contexts.interceptCall(context, call, headers, next);
             } catch (IllegalArgumentException malformed) {
-                call.close(
-                        Status.INVALID_ARGUMENT.withDescription("raftkv-session: " + malformed.getMessage()),
-                        new Metadata());
-                return new ServerCall.Listener<>() {};
+                return Answers.refuse(
+                        call, Status.INVALID_ARGUMENT.withDescription("raftkv-session: " + malformed.getMessage()));
             }
         }
     }

@@ -46,10 +46,10 @@ public final class Accounts {
 
     /** Makes a change, for which the caller needs the role root. */
     public CompletableFuture<AuthStatusResponse> change(InternalRequest.Builder request, Caller caller) {
-        return level.hasReached(CommonLevel.AUTH)
-                .thenCompose(isKnown -> isKnown
-                        ? replicated.as(caller).proposeAsCaller(request.build(), AuthStatusResponse.class)
-                        : CompletableFuture.failedFuture(new KvException(KvError.NOT_CAPABLE)));
+        return level.ifReached(
+                CommonLevel.AUTH,
+                KvError.NOT_CAPABLE,
+                () -> replicated.as(caller).proposeAsCaller(request.build(), AuthStatusResponse.class));
     }
 
     /** Adds a user. Only the hash of the password leaves this member. */

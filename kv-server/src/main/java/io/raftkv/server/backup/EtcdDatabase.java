@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftkv.server.bbolt.BoltFile;
 import io.raftkv.server.bbolt.Entries;
 import io.raftkv.server.state.FrozenStore;
+import io.raftkv.server.store.BigEndian;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -43,7 +44,7 @@ public final class EtcdDatabase {
         buckets.put(Buckets.LEASE, writer -> {
             for (var lease : store.leases()) {
                 byte[] value = LeaseRecord.encode(lease);
-                writer.add(number(lease.id()), value.length, () -> value);
+                writer.add(BigEndian.of(lease.id()), value.length, () -> value);
             }
         });
         buckets.put(Buckets.META, entries(meta(store, term, voters)));
@@ -53,8 +54,8 @@ public final class EtcdDatabase {
         var meta = new TreeMap<String, byte[]>();
         var ids = voters.stream().map(Long::toUnsignedString).collect(Collectors.joining(","));
         meta.put(Buckets.CONF_STATE, ("{\"voters\":[" + ids + "],\"auto_leave\":false}").getBytes(US_ASCII));
-        meta.put(Buckets.CONSISTENT_INDEX, number(store.state().appliedIndex()));
-        meta.put(Buckets.TERM, number(term));
+        meta.put(Buckets.CONSISTENT_INDEX, BigEndian.of(store.state().appliedIndex()));
+        meta.put(Buckets.TERM, BigEndian.of(term));
         long compacted = store.state().compactedRevision();
         if (compacted > 0) {
             byte[] revision = ByteBuffer.allocate(REVISION_BYTES)
@@ -73,10 +74,6 @@ public final class EtcdDatabase {
                 writer.add(entry.getKey().getBytes(UTF_8), entry.getValue().length, entry::getValue);
             }
         };
-    }
-
-    private static byte[] number(long value) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
     /** The file with this database, whose size is then known. Reads no values. */

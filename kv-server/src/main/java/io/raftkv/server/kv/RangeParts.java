@@ -2,9 +2,8 @@ package io.raftkv.server.kv;
 
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
-import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.server.mvcc.AnswerRoom;
-import io.raftkv.server.mvcc.RangePart;
+import io.raftkv.server.mvcc.RangeReader.RangePart;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +46,7 @@ public final class RangeParts {
     }
 
     /**
-     * Reads the next part. Only the last part contains the count, and a header with only the revision.
+     * Reads the next part. Only the last part contains the count and a header.
      *
      * @param room limits the memory; a part that does not fit is refused
      */
@@ -71,7 +70,7 @@ public final class RangeParts {
             return response;
         }
         return response.toBuilder()
-                .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                .setHeader(store.header(revision))
                 .setCount(pairs + response.getCount())
                 .build();
     }

@@ -10,7 +10,6 @@ import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
-import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.raft.node.RaftNode;
@@ -42,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * that is safe, or proposes the request to the cluster and responds when this member has applied it. Independent of
  * gRPC.
  *
- * <p>All methods return immediately and are safe for use by any thread. The header of a response contains only the
- * revision. A future fails with a {@link KvException} if the request was refused, and with a {@link
- * io.raftkv.raft.node.RaftException} if the cluster could not process it.
+ * <p>All methods return immediately and are safe for use by any thread. A future fails with a {@link KvException}
+ * if the request was refused, and with a {@link io.raftkv.raft.node.RaftException} if the cluster could not process
+ * it.
  */
 public final class ReplicatedStore {
 
@@ -63,13 +62,7 @@ public final class ReplicatedStore {
     /** Completes when no hash is being computed. */
     private CompletableFuture<?> lastHash = CompletableFuture.completedFuture(null);
 
-    /**
-     * The store of this member, without a quota.
-     *
-     * @param checker validates requests before they are processed
-     * @param maxRequestBytes the maximum size of a request in the log
-     * @param readers runs reads, so that a long read delays neither the applier nor a connection
-     */
+    /** The store of this member, without a quota. */
     public ReplicatedStore(
             RaftNode<KvResult> node, MvccStore store, RequestChecker checker, int maxRequestBytes, Executor readers) {
         this(node, store, checker, maxRequestBytes, readers, SpaceQuota.NONE);
@@ -279,8 +272,7 @@ public final class ReplicatedStore {
         return afterOtherHashes(() -> {
             try (var frozen = store.freeze()) {
                 return HashResponse.newBuilder()
-                        .setHeader(ResponseHeader.newBuilder()
-                                .setRevision(frozen.state().revision()))
+                        .setHeader(store.header(frozen.state().revision()))
                         .setHash(new EtcdDatabase(frozen, 0, List.of()).hash())
                         .build();
             }

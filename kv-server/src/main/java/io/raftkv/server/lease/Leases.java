@@ -8,7 +8,6 @@ import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseStatus;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.AnswerRoom;
@@ -26,9 +25,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Processes client requests about leases, on any member. Independent of gRPC. All methods return immediately. As with
- * {@link ReplicatedStore}, the headers of responses contain only the revision, and futures fail with the same
- * exceptions.
+ * Processes client requests about leases, on any member. Independent of gRPC. All methods return immediately.
+ * Futures fail as those of {@link ReplicatedStore} do.
  */
 public final class Leases {
 
@@ -125,17 +123,13 @@ public final class Leases {
                 .thenCompose(this::keepAlive);
     }
 
-    /** Like {@link #timeToLive(LeaseTimeToLiveRequest, Caller, AnswerRoom)}, for the member itself. */
-    public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, AnswerRoom room) {
-        return timeToLive(request, Caller.MEMBER, room);
-    }
-
     /** The remaining time of a lease and, if requested, its keys, which the caller then needs the right to read. */
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(
             LeaseTimeToLiveRequest request, Caller caller, AnswerRoom room) {
         return replicated.read(() -> {
-            var response =
-                    LeaseTimeToLiveResponse.newBuilder().setHeader(header()).setID(request.getID());
+            var response = LeaseTimeToLiveResponse.newBuilder()
+                    .setHeader(store.header())
+                    .setID(request.getID());
             new Access(store.auth(), caller).requireUser();
             var lease = store.lease(request.getID());
             if (lease == null) {
@@ -150,15 +144,10 @@ public final class Leases {
         });
     }
 
-    /** Like {@link #all(Caller, AnswerRoom)}, for the member itself. */
-    public CompletableFuture<LeaseLeasesResponse> all(AnswerRoom room) {
-        return all(Caller.MEMBER, room);
-    }
-
     /** The ids of all leases. The caller needs the right to read their keys. */
     public CompletableFuture<LeaseLeasesResponse> all(Caller caller, AnswerRoom room) {
         return replicated.read(() -> {
-            var response = LeaseLeasesResponse.newBuilder().setHeader(header());
+            var response = LeaseLeasesResponse.newBuilder().setHeader(store.header());
             for (Lease lease : store.leases(caller, room)) {
                 response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
             }
@@ -166,17 +155,8 @@ public final class Leases {
         });
     }
 
-    /**
-     * Makes a request only if all members support leases. During an upgrade, a log entry about a lease would stop the
-     * members that still run an older release.
-     */
+    /** Makes a request only if all members support leases. */
     private <T> CompletableFuture<T> onceKnown(Supplier<CompletableFuture<T>> request) {
-        return level.hasReached(CommonLevel.LEASES)
-                .thenCompose(isKnown ->
-                        isKnown ? request.get() : CompletableFuture.failedFuture(new KvException(KvError.NOT_CAPABLE)));
-    }
-
-    private ResponseHeader header() {
-        return ResponseHeader.newBuilder().setRevision(store.state().revision()).build();
+        return level.ifReached(CommonLevel.LEASES, KvError.NOT_CAPABLE, request);
     }
 }

@@ -2,7 +2,10 @@ package io.raftkv.server.members;
 
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.mvcc.KvException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The kinds of requests that all members can apply. During an upgrade, a log entry that only the newer members know
@@ -36,8 +39,14 @@ public final class CommonLevel {
         this.store = store;
     }
 
+    /** Makes a request if all members have reached a level, and otherwise fails with {@code refusal}. */
+    public <T> CompletableFuture<T> ifReached(int level, KvError refusal, Supplier<CompletableFuture<T>> request) {
+        return hasReached(level)
+                .thenCompose(all -> all ? request.get() : CompletableFuture.failedFuture(new KvException(refusal)));
+    }
+
     /** Whether all members have reached a level. A member that has never run counts as one of this release. */
-    public CompletableFuture<Boolean> hasReached(int level) {
+    private CompletableFuture<Boolean> hasReached(int level) {
         if (reached >= level) {
             return CompletableFuture.completedFuture(true);
         }

@@ -17,11 +17,9 @@ final class ConfigurationChange {
     private static final int ATTEMPTS = 60;
 
     private final RaftNode<?> node;
-    private final Pause pause;
 
-    ConfigurationChange(RaftNode<?> node, Pause pause) {
+    ConfigurationChange(RaftNode<?> node) {
         this.node = node;
-        this.pause = pause;
     }
 
     /**
@@ -45,7 +43,7 @@ final class ConfigurationChange {
                     CompletableFuture.failedFuture(new MemberException(ifImpossible));
                 case RaftException.ChangeRefused refused
                 when passes(refused.refusal()) && attemptsLeft > 1 ->
-                    pause.begin().thenCompose(paused -> attempt(change, ifImpossible, attemptsLeft - 1));
+                    Pause.of(Pause.RETRY).thenCompose(paused -> attempt(change, ifImpossible, attemptsLeft - 1));
                 case RaftException.OutcomeUnknown unknown ->
                     findOut(change, attemptsLeft)
                             .exceptionallyCompose(noAnswer -> CompletableFuture.failedFuture(unknown));
@@ -69,7 +67,7 @@ final class ConfigurationChange {
      * @return the resulting configuration; fails if the change did not take effect, or not in time
      */
     private CompletableFuture<Configuration> findOut(MembershipChange change, int attemptsLeft) {
-        return pause.begin()
+        return Pause.of(Pause.RETRY)
                 .thenCompose(paused -> isMadeHere(change)
                         ? CompletableFuture.completedFuture(node.status().configuration())
                         : node.read().thenCompose(index -> findOutAsOf(index, change, attemptsLeft)));

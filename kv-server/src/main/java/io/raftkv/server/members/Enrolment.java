@@ -12,8 +12,6 @@ import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.proto.MembersAnswer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -95,13 +93,16 @@ public final class Enrolment {
     }
 
     /**
-     * Notes in the data of an earlier release, which did not do so, who has taken part in the cluster. So this server
-     * refuses them at once if they return without their data. Must be called before the node opens the data.
+     * Records which members have taken part in the cluster, if the data is from a release that did not record it. This
+     * server then refuses these members at once if they return without their data. Must be called before the node opens
+     * the data.
      *
      * @param announced the members that have been running
      */
     public void noteParticipants(ClusterIdentity identity, Disk disk, List<MemberAttributes> announced) {
-        if (!hasData() || announced.isEmpty() || Files.exists(raftDirectory(config).resolve("participants"))) {
+        if (!hasData()
+                || announced.isEmpty()
+                || Files.exists(raftDirectory(config).resolve("participants"))) {
             return;
         }
         var owner = new Identity(identity.clusterId(), identity.memberId());
@@ -170,8 +171,7 @@ public final class Enrolment {
      * server finds out while it runs.
      */
     private void refuseIfRemoved(ClusterIdentity identity) {
-        for (var answer :
-                peers.survey(otherUrls(identity)).values()) {
+        for (var answer : peers.survey(otherUrls(identity)).values()) {
             refuseIfIn(answer, identity);
         }
     }
@@ -217,15 +217,10 @@ public final class Enrolment {
     }
 
     /** The peer URLs of other members, from the data directory and from the flags. */
-    private List<Url> otherUrls(ClusterIdentity identity) {
-        Set<Url> urls = new LinkedHashSet<>();
-        for (var member : identity.members()) {
-            if (member.id() != identity.memberId()) {
-                member.peerUrls().forEach(url -> urls.add(Url.parse("peer URL", url)));
-            }
-        }
+    private Set<Url> otherUrls(ClusterIdentity identity) {
+        var urls = PeerUrls.except(identity.memberId(), identity.addresses());
         config.cluster().members().stream().map(InitialMember::peerUrl).forEach(urls::add);
         config.peer().advertise().forEach(urls::remove);
-        return new ArrayList<>(urls);
+        return urls;
     }
 }

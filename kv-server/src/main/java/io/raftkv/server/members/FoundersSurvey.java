@@ -7,7 +7,6 @@ import io.raftkv.server.config.Url;
 import io.raftkv.server.proto.MembersAnswer;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Asks the other founders whether they object to this one: because they belong to another cluster, or because this
@@ -16,14 +15,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class FoundersSurvey {
 
-    private static final long PAUSE_MILLIS = 100;
-
     private final ServerConfig config;
     private final PeerClient peers;
     private final ClusterIdentity identity;
     private final Collection<Url> others;
 
-    /** A survey of {@code others}, which are all founders except this one. */
+    /** @param others all founders except this one */
     FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdentity identity, Collection<Url> others) {
         this.config = config;
         this.peers = peers;
@@ -71,7 +68,7 @@ public final class FoundersSurvey {
 
     private static void pause() {
         try {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            Thread.sleep(Pause.RETRY);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new StartRefusedException("interrupted while waiting for the other founders", interrupted);

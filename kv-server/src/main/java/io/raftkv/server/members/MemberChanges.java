@@ -7,7 +7,6 @@ import io.raftkv.server.kv.ReplicatedStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Changes the members of the cluster. Requests are checked against the current members first, to return the error
@@ -38,7 +37,6 @@ public final class MemberChanges {
     private final RaftNode<?> node;
     private final MemberDirectory directory;
     private final ReplicatedStore store;
-    private final ConfigurationChange configuration;
     private final MemberIds ids;
     private final int maxLearners;
     private final MembershipChange.Safety safety;
@@ -58,12 +56,10 @@ public final class MemberChanges {
             ReplicatedStore store,
             MemberIds ids,
             int maxLearners,
-            MembershipChange.Safety safety,
-            Pause pause) {
+            MembershipChange.Safety safety) {
         this.node = node;
         this.directory = directory;
         this.store = store;
-        this.configuration = new ConfigurationChange(node, pause);
         this.ids = ids;
         this.maxLearners = maxLearners;
         this.safety = safety;
@@ -101,14 +97,9 @@ public final class MemberChanges {
             roster.require(id);
             requireAnotherVoter(roster, id);
             return store.retire(id)
-                    .thenCompose(retired -> notice())
+                    .thenCompose(retired -> Pause.of(NOTICE))
                     .thenCompose(noticed -> make(change(new Step.Remove(id)), MemberError.NOT_FOUND));
         });
-    }
-
-    private static CompletableFuture<Void> notice() {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(NOTICE.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Changes the peer URLs of a member. */
@@ -151,8 +142,7 @@ public final class MemberChanges {
             long id = ids.draw(former.peerUrls(), roster);
             var change = MembershipChange.of(new Step.Remove(former.id()), substitute(id, former));
             return store.retire(former.id())
-                    .thenCompose(retired -> configuration.make(change, MemberError.NOT_FOUND))
-                    .thenCompose(directory::after)
+                    .thenCompose(retired -> make(change, MemberError.NOT_FOUND))
                     .thenApply(after -> new Added(after.require(id), after));
         });
     }
@@ -185,7 +175,7 @@ public final class MemberChanges {
     }
 
     private CompletableFuture<Roster> make(MembershipChange change, MemberError ifImpossible) {
-        return configuration.make(change, ifImpossible).thenCompose(directory::after);
+        return new ConfigurationChange(node).make(change, ifImpossible).thenCompose(directory::after);
     }
 
     /** The last voter cannot be removed, because the cluster could not commit anything without it. */

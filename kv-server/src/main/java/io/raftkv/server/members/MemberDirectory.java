@@ -12,18 +12,16 @@ public final class MemberDirectory {
     private final RaftNode<?> node;
     private final ReplicatedStore store;
     private final Map<Long, String> founderNames;
-    private final Pause pause;
 
     /**
      * The members as this one knows them.
      *
      * @param founderNames the known names of the members that formed the cluster
      */
-    public MemberDirectory(RaftNode<?> node, ReplicatedStore store, Map<Long, String> founderNames, Pause pause) {
+    public MemberDirectory(RaftNode<?> node, ReplicatedStore store, Map<Long, String> founderNames) {
         this.node = node;
         this.store = store;
         this.founderNames = Map.copyOf(founderNames);
-        this.pause = pause;
     }
 
     /** The members according to everything committed before this call. Fails like {@link RaftNode#read()}. */
@@ -55,6 +53,6 @@ public final class MemberDirectory {
     private CompletableFuture<Void> awaitShown(long index) {
         return node.status().commitIndex() >= index
                 ? CompletableFuture.completedFuture(null)
-                : pause.begin().thenCompose(paused -> awaitShown(index));
+                : Pause.of(Pause.RETRY).thenCompose(paused -> awaitShown(index));
     }
 }

@@ -1,11 +1,18 @@
 package io.raftkv.server.members;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
-/** A short delay that does not block a thread. */
-@FunctionalInterface
-public interface Pause {
+/** Delays that do not block a thread. */
+final class Pause {
+    /** Between two attempts of an operation that waits for other members. */
+    static final Duration RETRY = Duration.ofMillis(100);
 
-    /** Completes after the delay. */
-    CompletableFuture<Void> begin();
+    private Pause() {}
+
+    static CompletableFuture<Void> of(Duration time) {
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS));
+    }
 }

@@ -3,16 +3,12 @@ package io.raftkv.server.members;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.Url;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,57 +18,34 @@ import org.slf4j.LoggerFactory;
  * URLs, if the others reach it there and the former ones no longer lead to it. Otherwise the operator is warned that the
  * flag is ignored, or that no member connects to this new one. Checks until the server has a leader and a committed
  * configuration that contains it.
+ *
+ * @param reachedAt the addresses at which the other members currently reach this one
  */
-public final class PeerUrlWatch implements AutoCloseable {
+public record PeerUrlWatch(
+        RaftNode<?> node,
+        List<Url> advertised,
+        List<Url> listening,
+        Supplier<Map<Long, String>> reachedAt,
+        PeerClient peers,
+        MemberChanges changes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerUrlWatch.class);
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
+    /** How often to call {@link #look}. */
+    public static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
 
-    private final RaftNode<?> node;
-    private final List<Url> advertised;
-    private final List<Url> listening;
-    private final Supplier<Map<Long, String>> reachedAt;
-    private final PeerClient peers;
-    private final MemberChanges changes;
-    private final ScheduledExecutorService thread;
-
-    /** @param reachedAt the addresses at which the other members currently reach this one */
-    public PeerUrlWatch(
-            RaftNode<?> node,
-            ServerConfig.Urls peer,
-            Supplier<Map<Long, String>> reachedAt,
-            PeerClient peers,
-            MemberChanges changes) {
-        this.node = node;
-        this.advertised = peer.advertise();
-        this.listening = peer.listen();
-        this.reachedAt = reachedAt;
-        this.peers = peers;
-        this.changes = changes;
-        this.thread = Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().name("peer-url-watch").daemon().factory());
-    }
-
-    /** Starts checking. Does not block. */
-    public void start() {
-        long millis = BETWEEN_LOOKS.toMillis();
-        var unused = thread.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);
-    }
-
-    private void look() {
+    /** Checks once, and returns whether to check again. May wait for other members. */
+    public boolean look() {
         var status = node.status();
         if (hasMoved(status, advertised, reachedAt.get().values()) && !isStillReachedAt(registered(status))) {
             register(status);
-            return; // and look again whether that has worked
+            return true; // to check whether that has worked
         }
         var warning = warning(status, advertised, listening);
         if (!warning.isEmpty()) {
             LOG.warn("{}", warning);
         }
-        if (isSettled(status)) {
-            thread.shutdown();
-        }
+        return !isSettled(status);
     }
 
     private void register(RaftStatus status) {
@@ -148,11 +121,5 @@ public final class PeerUrlWatch implements AutoCloseable {
 
     private static String print(List<Url> urls) {
         return String.join(",", urls.stream().map(Url::toString).toList());
-    }
-
-    /** Stops checking. */
-    @Override
-    public void close() {
-        thread.shutdownNow();
     }
 }

@@ -2,7 +2,10 @@ package io.raftkv.server.members;
 
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** The peer URLs of a member, and their text form in the Raft configuration. */
 public final class PeerUrls {
@@ -19,6 +22,17 @@ public final class PeerUrls {
     /** Reverses {@link #join}; an empty text gives an empty list. */
     public static List<String> split(String joined) {
         return joined.isEmpty() ? List.of() : List.of(joined.split(SEPARATOR));
+    }
+
+    /** The URLs of all members but one, in a new set. */
+    public static Set<Url> except(long member, Map<Long, String> addresses) {
+        var urls = new LinkedHashSet<Url>();
+        addresses.forEach((other, joined) -> {
+            if (other != member) {
+                split(joined).forEach(url -> urls.add(Url.parse("peer URL", url)));
+            }
+        });
+        return urls;
     }
 
     /**

@@ -269,9 +269,7 @@ public final class Compaction implements AutoCloseable {
 
     /** Records that everything below a compacted revision is freed. */
     public static void recordFinished(Transaction transaction, long revision) {
-        var recorded = new byte[Long.BYTES];
-        BigEndian.putLong(recorded, 0, revision);
-        transaction.put(Space.META, FINISHED_KEY, recorded);
+        transaction.put(Space.META, FINISHED_KEY, BigEndian.of(revision));
     }
 
     private static long finished(ReadView view) {

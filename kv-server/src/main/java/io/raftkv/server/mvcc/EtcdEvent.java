@@ -59,4 +59,13 @@ public final class EtcdEvent {
                 ? KeyValue.newBuilder().setKey(userKey).build()
                 : version.toKeyValue();
     }
+
+    /** An entry of a backup is not an event of an etcd. */
+    public static final class MalformedEventException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        public MalformedEventException(String message) {
+            super(message);
+        }
+    }
 }

@@ -1,12 +1,12 @@
 package io.raftkv.server.mvcc;
 
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.OrderedStore;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.EOFException;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
@@ -24,6 +24,8 @@ public final class ExternalSort implements AutoCloseable {
     private static final int RECORD_OVERHEAD_BYTES = 24;
 
     private static final int BUFFER_BYTES = 32 << 10;
+
+    private static final int END_OF_FILE = -1;
 
     private final OrderedStore store;
     private final long memoryBytes;
@@ -63,13 +65,12 @@ public final class ExternalSort implements AutoCloseable {
         }
         files.add(file);
         try {
-            var output = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
-            var length = new byte[Integer.BYTES];
+            var output = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));
             for (byte[] record : inMemory) {
-                BigEndian.putInt(length, 0, record.length);
-                output.write(length);
+                output.writeInt(record.length);
                 output.write(record);
             }
+            output.writeInt(END_OF_FILE);
             output.flush();
         } catch (IOException e) {
             throw failed(e);
@@ -78,7 +79,7 @@ public final class ExternalSort implements AutoCloseable {
         usedBytes = 0;
     }
 
-    /** Returns all records, the lowest first. */
+    /** Returns all records, the lowest first. An earlier pass must not be continued afterwards. */
     public Records read() {
         if (!isSorted) {
             inMemory.sort(Arrays::compareUnsigned);
@@ -109,8 +110,9 @@ public final class ExternalSort implements AutoCloseable {
                 new PriorityQueue<>((one, other) -> Arrays.compareUnsigned(one.record, other.record));
 
         private Records() {
-            advance(new MemoryRun(inMemory));
-            files.forEach(file -> advance(new FileRun(file)));
+            var rest = inMemory.iterator();
+            advance(new Run(() -> rest.hasNext() ? rest.next() : null));
+            files.forEach(file -> advance(new Run(recordsOf(file))));
         }
 
         /** The next record, or null after the last one. */
@@ -125,7 +127,7 @@ public final class ExternalSort implements AutoCloseable {
         }
 
         private void advance(Run run) {
-            byte[] record = run.next();
+            byte[] record = run.rest.next();
             if (record != null) {
                 run.record = record;
                 runs.add(run);
@@ -133,67 +135,42 @@ public final class ExternalSort implements AutoCloseable {
         }
     }
 
+    /** Returns one record after the other, and null after the last one. */
+    private interface Source {
+        byte @Nullable [] next();
+    }
+
     /** Sorted records, and the one that is next. */
-    private abstract static class Run {
-        byte[] record = {};
+    private static final class Run {
+        private final Source rest;
+        private byte[] record = {};
 
-        abstract byte @Nullable [] next();
-    }
-
-    private static final class MemoryRun extends Run {
-        private final List<byte[]> records;
-        private int position;
-
-        MemoryRun(List<byte[]> records) {
-            this.records = records;
-        }
-
-        @Override
-        byte @Nullable [] next() {
-            return position < records.size() ? records.get(position++) : null;
+        Run(Source rest) {
+            this.rest = rest;
         }
     }
 
-    private static final class FileRun extends Run {
-        private final FileChannel file;
-        private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
-        private long position;
-
-        FileRun(FileChannel file) {
-            this.file = file;
+    private static Source recordsOf(FileChannel file) {
+        try {
+            var input = new DataInputStream(
+                    new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES));
+            return () -> nextRecord(input);
+        } catch (IOException e) {
+            throw failed(e);
         }
+    }
 
-        @Override
-        byte @Nullable [] next() {
-            try {
-                if (!buffer.hasRemaining() && position == file.size()) {
-                    return null;
-                }
-                var length = new byte[Integer.BYTES];
-                read(length);
-                var next = new byte[BigEndian.getInt(length, 0)];
-                read(next);
-                return next;
-            } catch (IOException e) {
-                throw failed(e);
+    private static byte @Nullable [] nextRecord(DataInputStream input) {
+        try {
+            int length = input.readInt();
+            if (length == END_OF_FILE) {
+                return null;
             }
-        }
-
-        private void read(byte[] bytes) throws IOException {
-            int done = 0;
-            while (done < bytes.length) {
-                if (!buffer.hasRemaining()) {
-                    int more = file.read(buffer.clear(), position);
-                    if (more < 0) {
-                        throw new EOFException("the file is shorter than it was written");
-                    }
-                    position += more;
-                    buffer.flip();
-                }
-                int part = Math.min(bytes.length - done, buffer.remaining());
-                buffer.get(bytes, done, part);
-                done += part;
-            }
+            var record = new byte[length];
+            input.readFully(record);
+            return record;
+        } catch (IOException e) {
+            throw failed(e);
         }
     }
 }

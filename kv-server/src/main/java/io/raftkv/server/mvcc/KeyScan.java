@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * so a key with a long history does not slow the scan down. Its neighbours probably have long histories, too, so the
  * scan seeks immediately for the next few keys.
  */
-public final class KeyScan implements VisibleKeys {
+public final class KeyScan {
     private static final int STEPS_BEFORE_SEEK = 6;
     private static final int JUMPS_AT_ONCE = 16;
 
@@ -39,7 +39,7 @@ public final class KeyScan implements VisibleKeys {
         this.end = interval.end();
     }
 
-    @Override
+    /** Moves to the next key, or to the first one at the beginning. Returns false if there is none. */
     public boolean next() {
         if (!started) {
             started = true;
@@ -53,7 +53,7 @@ public final class KeyScan implements VisibleKeys {
         return VersionKey.userKey(standing());
     }
 
-    @Override
+    /** The visible version of the current key. */
     public StoredVersion version() {
         return new StoredVersion(standing(), cursor.value());
     }

@@ -24,37 +24,27 @@ public final class LeaseRecords {
     private static final byte[] NOTHING = {};
     private static final int RENEWED_AT = Long.BYTES;
     private static final int REMAINING = 2 * Long.BYTES;
-    private static final int RECORD_BYTES = 3 * Long.BYTES;
 
     private LeaseRecords() {}
 
     public static @Nullable Lease get(ReadView view, long id) {
-        byte[] record = view.get(Space.META, prefixed(LEASE, id, 0));
+        byte[] record = view.get(Space.META, BigEndian.append(LEASE, id));
         return record == null ? null : decode(id, record);
     }
 
     public static void put(Transaction transaction, Lease lease) {
-        var record = new byte[RECORD_BYTES];
-        BigEndian.putLong(record, 0, lease.ttlSeconds());
-        BigEndian.putLong(record, RENEWED_AT, lease.renewedAt());
-        BigEndian.putLong(record, REMAINING, lease.remainingSeconds());
-        transaction.put(Space.META, prefixed(LEASE, lease.id(), 0), record);
+        byte[] record = BigEndian.of(lease.ttlSeconds(), lease.renewedAt(), lease.remainingSeconds());
+        transaction.put(Space.META, BigEndian.append(LEASE, lease.id()), record);
     }
 
     /** Removes a lease. No keys may be attached to it. */
     static void remove(Transaction transaction, long id) {
-        transaction.delete(Space.META, prefixed(LEASE, id, 0));
+        transaction.delete(Space.META, BigEndian.append(LEASE, id));
     }
 
     /** All leases, in the order of their ids as unsigned numbers. */
     public static List<Lease> all(ReadView view) {
-        var all = new ArrayList<Lease>();
-        try (var cursor = view.cursor(Space.META)) {
-            for (boolean found = cursor.seek(LEASE); found && begins(cursor.key(), LEASE); found = cursor.next()) {
-                all.add(decode(BigEndian.getLong(cursor.key(), LEASE.length), cursor.value()));
-            }
-        }
-        return all;
+        return view.records(LEASE, (key, record) -> decode(BigEndian.getLong(key, LEASE.length), record));
     }
 
     public static void attach(Transaction transaction, long id, ByteString userKey) {
@@ -70,10 +60,10 @@ public final class LeaseRecords {
      * false.
      */
     public static void forEachKey(ReadView view, long id, ByteString first, Predicate<ByteString> reader) {
-        byte[] prefix = prefixed(LEASED, id, 0);
+        byte[] prefix = BigEndian.append(LEASED, id);
         try (var cursor = view.cursor(Space.META)) {
             boolean found = cursor.seek(attachment(id, first));
-            while (found && begins(cursor.key(), prefix)) {
+            while (found && cursor.hasPrefix(prefix)) {
                 byte[] key = cursor.key();
                 var userKey = UnsafeByteOperations.unsafeWrap(key, prefix.length, key.length - prefix.length);
                 found = reader.test(userKey) && cursor.next();
@@ -92,19 +82,10 @@ public final class LeaseRecords {
     }
 
     private static byte[] attachment(long id, ByteString userKey) {
-        byte[] key = prefixed(LEASED, id, userKey.size());
+        byte[] key = Arrays.copyOf(LEASED, LEASED.length + Long.BYTES + userKey.size());
+        BigEndian.putLong(key, LEASED.length, id);
         userKey.copyTo(key, LEASED.length + Long.BYTES);
         return key;
-    }
-
-    private static byte[] prefixed(byte[] prefix, long id, int room) {
-        byte[] key = Arrays.copyOf(prefix, prefix.length + Long.BYTES + room);
-        BigEndian.putLong(key, prefix.length, id);
-        return key;
-    }
-
-    private static boolean begins(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     private static Lease decode(long id, byte[] record) {

@@ -38,6 +38,6 @@ public record NewestVersion(Revision written, long createRevision, long version,
 
     /** The position of this version in {@link Space#KEYS}, for a key that exists. */
     public byte[] versionKey(ByteString userKey) {
-        return VersionKey.of(userKey, written.main(), written.sub(), EventKind.PUT);
+        return VersionKey.of(userKey, written.main(), written.sub(), VersionKey.Kind.PUT);
     }
 }

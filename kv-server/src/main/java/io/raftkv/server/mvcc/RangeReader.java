@@ -2,12 +2,12 @@ package io.raftkv.server.mvcc;
 
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
-import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.Space;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers Range requests. The response contains the number of keys in the entire interval, so the keys after the limit
@@ -19,43 +19,42 @@ import java.util.List;
  * @param compactedRevision the lowest readable revision
  * @param counter uses the same view
  */
-public record RangeReader(Cursor cursor, long revision, long compactedRevision, KeyCounter counter) {
+public record RangeReader(Cursor cursor, long revision, long compactedRevision, KeyCounter counter)
+        implements TxnRunner.Source {
 
     /**
-     * The response to a request, whose header contains only the revision. It is incomplete if {@code answer} is no
+     * The response to a request, without a header. It is incomplete if {@code answer} is no
      * longer wanted.
      *
      * @throws KvException if the requested revision cannot be read, or the sort option is unknown
      */
-    public RangeResponse range(RangeRequest request, GrowingAnswer answer) throws KvException {
+    @Override
+    public RangeResponse.Builder range(RangeRequest request, GrowingAnswer answer) throws KvException {
         check(request, revision, compactedRevision);
         long readRevision = request.getRevision() <= 0 ? revision : request.getRevision();
         var interval = new Interval(request.getKey(), request.getRangeEnd());
-        if (request.getCountOnly() && !interval.isSingleKey()) {
-            return responseAt(revision)
-                    .setCount(counter.count(interval, readRevision))
-                    .build();
-        }
         var keys = new KeyScan(cursor, interval, readRevision);
-        if (!request.getCountOnly() && RangeOrder.isKeyOrder(request) && request.getLimit() > 0) {
-            return page(keys, interval, readRevision, request, answer);
+        if (interval.isSingleKey()) {
+            return ofSingleKey(keys.next() ? keys.version() : null, request, answer);
         }
-        return range(keys, request, revision, answer);
-    }
-
-    /** The response to a request that has passed {@link #check}, for the given keys. */
-    public static RangeResponse range(VisibleKeys keys, RangeRequest request, long revision, GrowingAnswer answer) {
-        var response = responseAt(revision);
         if (request.getCountOnly()) {
-            long count = 0;
-            while (keys.next()) {
-                count++;
-            }
-            return response.setCount(count).build();
+            return RangeResponse.newBuilder().setCount(counter.count(interval, readRevision));
         }
         return RangeOrder.isKeyOrder(request)
-                ? inKeyOrder(keys, request, response, answer)
-                : filteredAndSorted(keys, request, response, answer);
+                ? page(keys, interval, readRevision, request, answer)
+                : filteredAndSorted(keys, request, answer);
+    }
+
+    /**
+     * The response to a request for one key that has passed {@link #check}; {@code stored} is null if it is missing.
+     */
+    public static RangeResponse.Builder ofSingleKey(
+            @Nullable StoredVersion stored, RangeRequest request, GrowingAnswer answer) {
+        var response = RangeResponse.newBuilder().setCount(stored == null ? 0 : 1);
+        if (stored != null && !request.getCountOnly() && RangeOrder.passesFilters(request, stored)) {
+            addTo(response, stored, request, answer);
+        }
+        return response;
     }
 
     /**
@@ -78,23 +77,24 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
     }
 
     /**
-     * Like {@link #inKeyOrder}, but counts the keys after the page only if their number is not known from an earlier
+     * The keys in ascending order. Counts those after the limit only if their number is not known from an earlier
      * page.
      */
-    private RangeResponse page(
+    private RangeResponse.Builder page(
             KeyScan keys, Interval interval, long readRevision, RangeRequest request, GrowingAnswer answer) {
-        var response = responseAt(revision);
+        var response = RangeResponse.newBuilder();
+        long limit = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
         long inPage = 0;
-        while (inPage < request.getLimit() && keys.next() && addTo(response, keys, request, answer)) {
+        while (inPage < limit && keys.next() && addTo(response, keys.version(), request, answer)) {
             inPage++;
         }
         long count = inPage;
-        if (inPage == request.getLimit() && !interval.isSingleKey()) {
+        if (inPage == limit) {
             var rest =
                     interval.after(response.getKvs(response.getKvsCount() - 1).getKey());
             count = counter.count(interval, readRevision, inPage, rest);
         }
-        return response.setCount(count).setMore(count > inPage).build();
+        return response.setCount(count).setMore(count > inPage);
     }
 
     /**
@@ -107,8 +107,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
     public RangePart part(RangeRequest request, long enoughBytes, GrowingAnswer answer) throws KvException {
         RangeOrder.checkForParts(request);
         if (request.getCountOnly()) {
-            var count = range(request, answer).toBuilder().clearHeader();
-            return new RangePart(count.build(), revision, null);
+            return new RangePart(range(request, answer).build(), revision, null);
         }
         check(request, revision, compactedRevision);
         long readRevision = request.getRevision() <= 0 ? revision : request.getRevision();
@@ -119,7 +118,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
         long bytes = 0;
         boolean hasMore = keys.next();
         while (hasMore && versions.size() < limit && bytes < enoughBytes && answer.isWanted()) {
-            StoredVersion version = found(keys, request);
+            StoredVersion version = trimmed(keys.version(), request);
             answer.add(version);
             versions.add(version);
             bytes += GrowingAnswer.sizeOf(version);
@@ -151,22 +150,13 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
         return response;
     }
 
-    private static RangeResponse inKeyOrder(
-            VisibleKeys keys, RangeRequest request, RangeResponse.Builder response, GrowingAnswer answer) {
-        long count = 0;
-        while (keys.next() && addTo(response, keys, request, answer)) {
-            count++;
-        }
-        return response.setCount(count).build();
-    }
-
-    private static RangeResponse filteredAndSorted(
-            VisibleKeys keys, RangeRequest request, RangeResponse.Builder response, GrowingAnswer answer) {
+    private static RangeResponse.Builder filteredAndSorted(KeyScan keys, RangeRequest request, GrowingAnswer answer) {
+        var response = RangeResponse.newBuilder();
         var selected = new SelectedVersions(request, answer);
         long count = 0;
         while (answer.isWanted() && keys.next()) {
             count++;
-            StoredVersion version = found(keys, request);
+            StoredVersion version = trimmed(keys.version(), request);
             if (RangeOrder.passesFilters(request, version)) {
                 selected.add(version);
             }
@@ -174,17 +164,13 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
         for (StoredVersion version : selected.take()) {
             response.addKvs(pair(version, request));
         }
-        return response.setCount(count).setMore(selected.hasMore()).build();
-    }
-
-    private static RangeResponse.Builder responseAt(long revision) {
-        return RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(revision));
+        return response.setCount(count).setMore(selected.hasMore());
     }
 
     /** Returns false if there is no memory for the pair. */
     private static boolean addTo(
-            RangeResponse.Builder response, VisibleKeys keys, RangeRequest request, GrowingAnswer answer) {
-        StoredVersion version = found(keys, request);
+            RangeResponse.Builder response, StoredVersion stored, RangeRequest request, GrowingAnswer answer) {
+        StoredVersion version = trimmed(stored, request);
         if (!answer.add(version)) {
             return false;
         }
@@ -192,13 +178,24 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
         return true;
     }
 
-    /** The current version of the scan, with its value only if that is needed. */
-    private static StoredVersion found(VisibleKeys keys, RangeRequest request) {
+    /** The same version, with its value only if that is needed. */
+    private static StoredVersion trimmed(StoredVersion stored, RangeRequest request) {
         boolean needsValue = !request.getKeysOnly() || request.getSortTarget() == RangeRequest.SortTarget.VALUE;
-        return needsValue ? keys.version() : keys.version().withoutValue();
+        return needsValue ? stored : stored.withoutValue();
     }
 
     private static KeyValue pair(StoredVersion version, RangeRequest request) {
         return request.getKeysOnly() ? version.toKeyValueWithoutValue() : version.toKeyValue();
     }
+
+    /**
+     * A part of the response to a Range request.
+     *
+     * @param response the pairs of this part, without a header. If it is the last part, also whether there are more keys
+     *     after the limit, and the number of keys from the beginning of this part
+     * @param revision the store's revision when this part was read
+     * @param rest the request for the remaining parts, at the same revision; null if this is the last part
+     */
+    public record RangePart(
+            RangeResponse response, long revision, @Nullable RangeRequest rest) {}
 }

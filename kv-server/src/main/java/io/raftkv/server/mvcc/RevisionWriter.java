@@ -7,7 +7,6 @@ import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
-import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.LateCursor;
 import io.raftkv.server.store.Space;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A put costs two writes. It also needs one seek for the previous version, unless the key was written recently.
  */
-public final class RevisionWriter implements TxnOperations {
+public final class RevisionWriter implements TxnRunner.Source {
     private final Transaction transaction;
     private final LateCursor keys;
     private final RecentVersions recent;
@@ -68,11 +67,6 @@ public final class RevisionWriter implements TxnOperations {
         this.deletesPerStep = deletesPerStep;
     }
 
-    @Override
-    public GrowingAnswer answer() {
-        return answer;
-    }
-
     /** The store's revision including the writes so far. */
     @Override
     public long revision() {
@@ -80,7 +74,7 @@ public final class RevisionWriter implements TxnOperations {
     }
 
     @Override
-    public Cursor keys() {
+    public Cursor cursor() {
         return keys.get();
     }
 
@@ -89,8 +83,8 @@ public final class RevisionWriter implements TxnOperations {
         return compactedRevision;
     }
 
-    @Override
-    public NewestVersion newest(ByteString key) {
+    /** The current version of a key, without its value. */
+    private NewestVersion newest(ByteString key) {
         var known = recent.get(key);
         if (known == null) {
             known = NewestVersion.of(stored(key), revision());
@@ -101,18 +95,24 @@ public final class RevisionWriter implements TxnOperations {
 
     /** Uses no counts of earlier pages, because this revision is still changing. */
     @Override
-    public RangeResponse range(RangeRequest request) throws KvException {
+    public RangeResponse.Builder range(RangeRequest request, GrowingAnswer growing) throws KvException {
         var counter = new KeyCounter(transaction, keys.get(), compactedRevision, new PageCounts());
-        return new RangeReader(keys.get(), revision(), compactedRevision, counter).range(request, answer);
+        return new RangeReader(keys.get(), revision(), compactedRevision, counter).range(request, growing);
     }
 
-    @Override
-    public boolean isLease(long id) {
-        return leases.get(id) != null;
+    /** Refuses a put that cannot be executed. */
+    public void check(PutRequest request) throws KvException {
+        if (request.getLease() != 0 && leases.get(request.getLease()) == null) {
+            throw new KvException(KvError.LEASE_NOT_FOUND);
+        }
+        boolean needsPrevious = request.getIgnoreValue() || request.getIgnoreLease();
+        if (needsPrevious && !newest(request.getKey()).isAlive()) {
+            throw new KvException(KvError.KEY_NOT_FOUND);
+        }
     }
 
-    @Override
-    public PutResponse put(PutRequest request) {
+    /** Executes a put that has passed {@link #check}. */
+    public PutResponse.Builder put(PutRequest request) {
         ByteString key = request.getKey();
         if (deleted.contains(key)) {
             deleted = new Intervals();
@@ -123,15 +123,18 @@ public final class RevisionWriter implements TxnOperations {
         ByteString value = stored != null && request.getIgnoreValue() ? stored.value() : request.getValue();
         var next = previous.next(
                 new Revision(before + 1, written), request.getIgnoreLease() ? previous.lease() : request.getLease());
-        write(key, EventKind.PUT, StoredVersion.encode(next.createRevision(), next.version(), next.lease(), value));
+        write(
+                key,
+                VersionKey.Kind.PUT,
+                StoredVersion.encode(next.createRevision(), next.version(), next.lease(), value));
         recent.put(key, next);
         leases.move(key, previous.lease(), next.lease());
 
-        var response = PutResponse.newBuilder().setHeader(header());
+        var response = PutResponse.newBuilder();
         if (stored != null && showsPrevious && answer.add(stored)) {
             response.setPrevKv(stored.toKeyValue());
         }
-        return response.build();
+        return response;
     }
 
     /** The newest version with its value, or null if the key does not exist. */
@@ -141,8 +144,7 @@ public final class RevisionWriter implements TxnOperations {
     }
 
     /** Finds and deletes the keys in batches, which limits the memory for the keys found. */
-    @Override
-    public DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
+    public DeleteRangeResponse.Builder deleteRange(DeleteRangeRequest request) {
         var response = DeleteRangeResponse.newBuilder();
         long count = 0;
         var interval = new Interval(request.getKey(), request.getRangeEnd());
@@ -158,7 +160,7 @@ public final class RevisionWriter implements TxnOperations {
         if (!interval.isSingleKey()) {
             deleted.add(interval);
         }
-        return response.setHeader(header()).setDeleted(count).build();
+        return response.setDeleted(count);
     }
 
     /** Finds all keys of a batch before deleting the first, because a write invalidates the cursor. */
@@ -205,15 +207,11 @@ public final class RevisionWriter implements TxnOperations {
     }
 
     private void delete(ByteString key) {
-        write(key, EventKind.DELETE, StoredVersion.TOMBSTONE);
+        write(key, VersionKey.Kind.DELETE, StoredVersion.TOMBSTONE);
         recent.put(key, NewestVersion.notAliveAt(before + 1));
     }
 
-    private ResponseHeader header() {
-        return ResponseHeader.newBuilder().setRevision(revision()).build();
-    }
-
-    private void write(ByteString key, EventKind kind, byte[] stored) {
+    private void write(ByteString key, VersionKey.Kind kind, byte[] stored) {
         long main = before + 1;
         int sub = written++;
         byte[] versionKey = VersionKey.of(key, main, sub, kind);

@@ -1,7 +1,9 @@
 package io.raftkv.server.mvcc;
 
+import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.BigEndian;
+import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +70,6 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
     private static final int APPLIED_AT = 2 * Long.BYTES;
     private static final int FORMAT_VERSION_AT = 3 * Long.BYTES;
     private static final int AUTH_CHANGED_AT = 4 * Long.BYTES;
-    private static final int ENCODED_BYTES = 5 * Long.BYTES;
 
     /** The state of a store that has never contained users and roles. */
     public StoreState(long revision, long compactedRevision, long appliedIndex, Format format) {
@@ -118,14 +119,39 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
     }
 
     public byte[] encode() {
-        var encoded = new byte[authChangedAt == 0 ? AUTH_CHANGED_AT : ENCODED_BYTES];
-        BigEndian.putLong(encoded, 0, revision);
-        BigEndian.putLong(encoded, COMPACTED_AT, compactedRevision);
-        BigEndian.putLong(encoded, APPLIED_AT, appliedIndex);
-        BigEndian.putLong(encoded, FORMAT_VERSION_AT, format.version);
-        if (authChangedAt != 0) {
-            BigEndian.putLong(encoded, AUTH_CHANGED_AT, authChangedAt);
+        byte[] encoded = BigEndian.of(revision, compactedRevision, appliedIndex, format.version);
+        return authChangedAt == 0 ? encoded : BigEndian.append(encoded, authChangedAt);
+    }
+
+    /**
+     * Checks the state of a snapshot that is to replace this one. With a wrong index or an older revision, this member
+     * would permanently differ from the others.
+     */
+    public void checkReceived(ReadView received, long lastIncludedIndex) {
+        var next = of(received);
+        if (next.appliedIndex() != lastIncludedIndex) {
+            throw new DamagedStoreException("the snapshot received for entry " + lastIncludedIndex
+                    + " contains the entries up to " + next.appliedIndex());
         }
-        return encoded;
+        next.checkNewestEvent(received);
+        Invariants.check(
+                next.revision() >= revision && next.compactedRevision() >= compactedRevision,
+                () -> "a snapshot of " + next + " would undo revisions of " + this);
+    }
+
+    /**
+     * Every revision above 1 has events, and compaction keeps those of the newest, so the newest event must have the
+     * current revision.
+     */
+    public void checkNewestEvent(ReadView view) {
+        try (var revisions = view.cursor(Space.REVISIONS)) {
+            long newest = revisions.seekBackward(Revision.encode(Long.MAX_VALUE, Integer.MAX_VALUE))
+                    ? Revision.decode(revisions.key()).main()
+                    : EMPTY.revision();
+            if (newest != revision) {
+                throw new DamagedStoreException("the store is damaged: its revision is " + revision
+                        + " but its newest event has revision " + newest);
+            }
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.server.mvcc;
 
-import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
@@ -9,103 +8,137 @@ import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.ResponseOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
+import io.raftkv.server.store.Cursor;
+import io.raftkv.server.store.Space;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 
 /**
  * Executes a Txn in three steps: choose the branches, validate their operations, execute them. All refusals happen
  * before the first write, so the Txn is atomic. The size of the response is not a reason to refuse it, because only the
  * member with the waiting client builds a response, and the others execute the Txn in any case.
  */
-public final class TxnRunner {
-    private final TxnOperations operations;
+public record TxnRunner(Source source, GrowingAnswer answer) {
 
-    /** Runs Txns on these operations. */
-    public TxnRunner(TxnOperations operations) {
-        this.operations = operations;
+    /** What a Txn reads: a {@link RevisionWriter} or, if the Txn is read-only, a {@link RangeReader}. */
+    public sealed interface Source permits RevisionWriter, RangeReader {
+        /** A cursor over {@link Space#KEYS}, at an arbitrary position. */
+        Cursor cursor();
+
+        /** The current revision for reads. */
+        long revision();
+
+        /** The lowest readable revision. */
+        long compactedRevision();
+
+        /** The response to a Range request, without a header. */
+        RangeResponse.Builder range(RangeRequest request, GrowingAnswer answer) throws KvException;
     }
 
-    /** Executes a Txn. */
-    public TxnResponse run(TxnRequest request) throws KvException {
-        var plan = TxnPlan.choose(request, operations);
+    /**
+     * The branches that a Txn executes. They are chosen for the Txn and all nested ones before anything is written, so
+     * compares never see the Txn's own writes.
+     *
+     * @param succeeded whether every compare was true
+     * @param operations the chosen branch
+     * @param nested a plan for each Txn among the operations, in order
+     */
+    private record Plan(boolean succeeded, List<RequestOp> operations, List<Plan> nested) {}
+
+    /** Executes a Txn. The response has no header. */
+    public TxnResponse.Builder run(TxnRequest request) throws KvException {
+        var plan = choose(request);
         checkPuts(plan);
         checkRanges(plan);
         return execute(plan);
     }
 
-    /**
-     * Refuses a put that cannot be executed.
-     *
-     * @param operations provide the current version of the key
-     */
-    public static void checkPut(PutRequest request, TxnOperations operations) throws KvException {
-        if (request.getLease() != 0 && !operations.isLease(request.getLease())) {
-            throw new KvException(KvError.LEASE_NOT_FOUND);
+    /** Evaluates the compares of a Txn, and those of the nested Txns in the chosen branch. */
+    private Plan choose(TxnRequest request) {
+        boolean succeeded = true;
+        for (var compare : request.getCompareList()) {
+            succeeded = succeeded && Comparison.holds(compare, source.cursor(), source.revision());
         }
-        if (needsPrevious(request) && !operations.newest(request.getKey()).isAlive()) {
-            throw new KvException(KvError.KEY_NOT_FOUND);
+        List<RequestOp> chosen = succeeded ? request.getSuccessList() : request.getFailureList();
+        List<Plan> nested = new ArrayList<>();
+        for (RequestOp operation : chosen) {
+            if (operation.hasRequestTxn()) {
+                nested.add(choose(operation.getRequestTxn()));
+            }
         }
+        return new Plan(succeeded, chosen, nested);
     }
 
-    private void checkPuts(TxnPlan plan) throws KvException {
+    private void checkPuts(Plan plan) throws KvException {
         for (RequestOp operation : plan.operations()) {
             if (operation.hasRequestPut()) {
-                checkPut(operation.getRequestPut(), operations);
+                writer().check(operation.getRequestPut());
             } else if (operation.getRequestCase() == RequestCase.REQUEST_NOT_SET) {
                 throw new KvException(KvError.KEY_NOT_FOUND);
             }
         }
-        for (TxnPlan nested : plan.nested()) {
+        for (Plan nested : plan.nested()) {
             checkPuts(nested);
         }
     }
 
-    private void checkRanges(TxnPlan plan) throws KvException {
+    private void checkRanges(Plan plan) throws KvException {
         for (RequestOp operation : plan.operations()) {
             if (operation.hasRequestRange()) {
-                RangeReader.check(operation.getRequestRange(), operations.revision(), operations.compactedRevision());
+                RangeReader.check(operation.getRequestRange(), source.revision(), source.compactedRevision());
             }
         }
-        for (TxnPlan nested : plan.nested()) {
+        for (Plan nested : plan.nested()) {
             checkRanges(nested);
         }
     }
 
-    private TxnResponse execute(TxnPlan plan) throws KvException {
+    private TxnResponse.Builder execute(Plan plan) throws KvException {
         var response = TxnResponse.newBuilder().setSucceeded(plan.succeeded());
-        Iterator<TxnPlan> nested = plan.nested().iterator();
+        Iterator<Plan> nested = plan.nested().iterator();
         for (RequestOp operation : plan.operations()) {
-            ResponseOp answer = execute(operation, nested);
-            if (operations.answer().addOperation()) {
-                response.addResponses(answer);
+            ResponseOp result = execute(operation, nested);
+            if (answer.addOperation()) {
+                response.addResponses(result);
             }
         }
-        return response.setHeader(ResponseHeader.newBuilder().setRevision(operations.revision()))
-                .build();
+        return response;
     }
 
-    private ResponseOp execute(RequestOp operation, Iterator<TxnPlan> nested) throws KvException {
+    private ResponseOp execute(RequestOp operation, Iterator<Plan> nested) throws KvException {
         var response = ResponseOp.newBuilder();
         switch (operation.getRequestCase()) {
             case REQUEST_RANGE -> response.setResponseRange(range(operation.getRequestRange()));
-            case REQUEST_PUT -> response.setResponsePut(operations.put(operation.getRequestPut()));
+            case REQUEST_PUT ->
+                response.setResponsePut(writer().put(operation.getRequestPut()).setHeader(header()));
             case REQUEST_DELETE_RANGE ->
-                response.setResponseDeleteRange(operations.deleteRange(operation.getRequestDeleteRange()));
-            case REQUEST_TXN -> response.setResponseTxn(execute(nested.next()));
+                response.setResponseDeleteRange(
+                        writer().deleteRange(operation.getRequestDeleteRange()).setHeader(header()));
+            case REQUEST_TXN -> response.setResponseTxn(execute(nested.next()).setHeader(header()));
             case REQUEST_NOT_SET -> throw new KvException(KvError.KEY_NOT_FOUND);
         }
         return response.build();
     }
 
     private RangeResponse range(RangeRequest request) throws KvException {
-        if (!operations.answer().isWanted()) {
+        if (!answer.isWanted()) {
             return RangeResponse.getDefaultInstance();
         }
-        var response = operations.range(request);
-        operations.answer().addCount(response.getCount());
+        var response = source.range(request, answer).setHeader(header()).build();
+        answer.addCount(response.getCount());
         return response;
     }
 
-    private static boolean needsPrevious(PutRequest request) {
-        return request.getIgnoreValue() || request.getIgnoreLease();
+    /** As in etcd, the headers inside a response contain only the revision. */
+    private ResponseHeader header() {
+        return ResponseHeader.newBuilder().setRevision(source.revision()).build();
+    }
+
+    private RevisionWriter writer() {
+        if (source instanceof RevisionWriter writer) {
+            return writer;
+        }
+        throw new IllegalArgumentException("a Txn with writes was executed as a read; it must be proposed");
     }
 }

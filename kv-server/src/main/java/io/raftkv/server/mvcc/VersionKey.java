@@ -19,9 +19,17 @@ public final class VersionKey {
     private static final byte ESCAPED_ZERO = (byte) 0xff;
     private static final byte TERMINATOR = 1;
     private static final byte AFTER_TERMINATOR = 2;
+    private static final byte PUT = 0;
+    private static final byte TOMBSTONE = 1;
     private static final int TERMINATOR_BYTES = 2;
     private static final int REVISION_BYTES = Long.BYTES + Integer.BYTES;
     private static final int SUFFIX_BYTES = REVISION_BYTES + 1;
+
+    /** The type of an event. */
+    public enum Kind {
+        PUT,
+        DELETE
+    }
 
     private VersionKey() {}
 
@@ -63,12 +71,12 @@ public final class VersionKey {
     }
 
     /** The key of a version. */
-    public static byte[] of(ByteString userKey, long main, int sub, EventKind kind) {
+    public static byte[] of(ByteString userKey, long main, int sub, Kind kind) {
         byte[] key = escaped(userKey, SUFFIX_BYTES);
         int at = prefixLength(key);
         BigEndian.putLong(key, at, ~main);
         BigEndian.putInt(key, at + Long.BYTES, ~sub);
-        key[key.length - 1] = kind.code();
+        key[key.length - 1] = kind == Kind.PUT ? PUT : TOMBSTONE;
         return key;
     }
 
@@ -97,7 +105,7 @@ public final class VersionKey {
     }
 
     static boolean isTombstone(byte[] versionKey) {
-        return versionKey[versionKey.length - 1] == EventKind.DELETE.code();
+        return versionKey[versionKey.length - 1] == TOMBSTONE;
     }
 
     /** Whether two versions have the same user key. */

@@ -1,8 +1,7 @@
 /**
  * The multi-version store. Every write creates a revision, and every revision since the last compaction is readable.
  *
- * <p>It is independent of the network. It accepts the API's request messages and returns its response messages, whose
- * headers contain only the revision, or refuses with a {@link io.raftkv.server.mvcc.KvException}. It is deterministic:
+ * <p>It is independent of the network. It accepts the API's request messages and returns its response messages without their headers, or refuses with a {@link io.raftkv.server.mvcc.KvException}. It is deterministic:
  * it uses no clock, no randomness, and no undefined order.
  *
  * <p>How the data is stored in an {@link io.raftkv.server.store.OrderedStore}:

@@ -11,7 +11,6 @@ import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.Transaction;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -42,13 +41,7 @@ public final class ActiveAlarms {
     }
 
     static ActiveAlarms of(ReadView view) {
-        var alarms = new ArrayList<AlarmMember>();
-        try (var cursor = view.cursor(Space.META)) {
-            for (boolean found = cursor.seek(PREFIX); found && isAlarm(cursor.key()); found = cursor.next()) {
-                alarms.add(decode(cursor.key()));
-            }
-        }
-        return new ActiveAlarms(alarms);
+        return new ActiveAlarms(view.records(PREFIX, (key, mark) -> decode(key)));
     }
 
     /** The alarm that a request names. */
@@ -150,10 +143,6 @@ public final class ActiveAlarms {
         BigEndian.putLong(key, PREFIX.length, alarm.getMemberID());
         BigEndian.putInt(key, KIND_AT, alarm.getAlarmValue());
         return key;
-    }
-
-    private static boolean isAlarm(byte[] key) {
-        return key.length == KEY_BYTES && Arrays.equals(key, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
     }
 
     private static AlarmMember decode(byte[] key) {

@@ -54,7 +54,7 @@ import java.util.List;
  * {@link #commit}, which includes the applied index. A refused request changes nothing. Used only by the applier.
  * Closing without commit discards all effects.
  *
- * <p>The header of a response contains only the revision. Responses are incomplete if they are not wanted.
+ * <p>Responses are incomplete if they are not wanted.
  */
 public final class ApplyBatch implements AutoCloseable {
 
@@ -78,6 +78,7 @@ public final class ApplyBatch implements AutoCloseable {
     private long revision;
     private long compactedRevision;
     private boolean reclaims;
+    private boolean retires;
     private ActiveAlarms alarms;
     private boolean alarmsHaveChanged;
 
@@ -86,11 +87,9 @@ public final class ApplyBatch implements AutoCloseable {
             Transaction transaction,
             RecentVersions recent,
             RecentEvents.Batch events,
-            StoreState state,
-            AuthState auth,
             int leaseCount,
-            ActiveAlarms alarms,
             int deletesPerStep) {
+        var state = store.state();
         this.store = store;
         this.transaction = transaction;
         this.keys = new LateCursor(transaction, Space.KEYS);
@@ -99,10 +98,10 @@ public final class ApplyBatch implements AutoCloseable {
         this.leases = new BatchLeases(transaction, leaseCount);
         this.sessions = new Sessions(transaction);
         this.format = state.format();
-        this.auth = auth;
+        this.auth = store.auth();
         this.revision = state.revision();
         this.compactedRevision = state.compactedRevision();
-        this.alarms = alarms;
+        this.alarms = store.alarms();
         this.deletesPerStep = deletesPerStep;
     }
 
@@ -133,7 +132,7 @@ public final class ApplyBatch implements AutoCloseable {
             auth = next;
         }
         return AuthStatusResponse.newBuilder()
-                .setHeader(header())
+                .setHeader(header(revision))
                 .setEnabled(auth.isEnabled())
                 .setAuthRevision(auth.revision())
                 .build();
@@ -146,10 +145,10 @@ public final class ApplyBatch implements AutoCloseable {
 
     PutResponse put(PutRequest request, GrowingAnswer answer) throws KvException {
         var writer = nextRevision(answer);
-        TxnRunner.checkPut(request, writer);
+        writer.check(request);
         var response = writer.put(request);
         revision = writer.revision();
-        return response;
+        return response.setHeader(header(revision)).build();
     }
 
     /** Deletes the keys of an interval. */
@@ -161,7 +160,7 @@ public final class ApplyBatch implements AutoCloseable {
         var writer = nextRevision(answer);
         var response = writer.deleteRange(request);
         revision = writer.revision();
-        return response;
+        return response.setHeader(header(revision)).build();
     }
 
     /** Executes a Txn atomically. */
@@ -171,9 +170,9 @@ public final class ApplyBatch implements AutoCloseable {
 
     TxnResponse txn(TxnRequest request, GrowingAnswer answer) throws KvException {
         var writer = nextRevision(answer);
-        var response = new TxnRunner(writer).run(request);
+        var response = new TxnRunner(writer, answer).run(request);
         revision = writer.revision();
-        return response;
+        return response.setHeader(header(revision)).build();
     }
 
     /** Makes older revisions unreadable immediately. {@link Compaction} frees their space later. */
@@ -186,7 +185,7 @@ public final class ApplyBatch implements AutoCloseable {
         }
         compactedRevision = request.getRevision();
         reclaims |= request.getPhysical();
-        return CompactionResponse.newBuilder().setHeader(header()).build();
+        return CompactionResponse.newBuilder().setHeader(header(revision)).build();
     }
 
     /**
@@ -204,7 +203,7 @@ public final class ApplyBatch implements AutoCloseable {
         }
         leases.grant(new Lease(request.getID(), request.getTTL(), index, 0));
         return LeaseGrantResponse.newBuilder()
-                .setHeader(header())
+                .setHeader(header(revision))
                 .setID(request.getID())
                 .setTTL(request.getTTL())
                 .build();
@@ -216,7 +215,7 @@ public final class ApplyBatch implements AutoCloseable {
             throw new KvException(KvError.LEASE_NOT_FOUND);
         }
         revoke(request.getID());
-        return LeaseRevokeResponse.newBuilder().setHeader(header()).build();
+        return LeaseRevokeResponse.newBuilder().setHeader(header(revision)).build();
     }
 
     private void revoke(long lease) {
@@ -294,7 +293,7 @@ public final class ApplyBatch implements AutoCloseable {
             alarmsHaveChanged = true;
         }
         return AlarmResponse.newBuilder()
-                .setHeader(header())
+                .setHeader(header(revision))
                 .addAllAlarms(affected)
                 .build();
     }
@@ -304,8 +303,8 @@ public final class ApplyBatch implements AutoCloseable {
         return alarms;
     }
 
-    private ResponseHeader header() {
-        return ResponseHeader.newBuilder().setRevision(revision).build();
+    ResponseHeader header(long at) {
+        return store.header(at);
     }
 
     /** Stores the attributes of a member, replacing earlier ones. Creates no revision. */
@@ -316,7 +315,8 @@ public final class ApplyBatch implements AutoCloseable {
 
     /** Marks a member's id as retired, so that no other member ever gets it. Creates no revision. */
     public RetireMember retire(RetireMember request) {
-        RetiredMembers.add(transaction, request.getId());
+        retires = true;
+        MemberRecords.retire(transaction, request.getId());
         return request;
     }
 
@@ -329,7 +329,7 @@ public final class ApplyBatch implements AutoCloseable {
         var attributes = request.getAttributes();
         var known = MemberRecords.get(transaction, attributes.getId());
         boolean again = known != null && attributes.getClaim() != 0 && known.getClaim() == attributes.getClaim();
-        boolean free = (known == null || again) && !RetiredMembers.contains(transaction, attributes.getId());
+        boolean free = (known == null || again) && !MemberRecords.isRetired(transaction, attributes.getId());
         if (free) {
             MemberRecords.put(transaction, attributes);
         }
@@ -350,6 +350,9 @@ public final class ApplyBatch implements AutoCloseable {
         transaction.put(Space.META, StoreState.KEY, state.encode());
         store.commit(transaction, events, leases, alarms, state, auth);
         committed = true;
+        if (retires) {
+            store.announceRetirement();
+        }
         if (reclaims) {
             var unused = store.compaction().reclaim(); // on every member, because any disk may be full
         }

@@ -37,12 +37,10 @@ final class AuthRecords {
 
     private static <T> NavigableMap<String, T> all(ReadView view, byte[] prefix, Parser<T> parser) {
         var all = new TreeMap<String, T>();
-        try (var cursor = view.cursor(Space.META)) {
-            for (boolean found = cursor.seek(prefix); found && begins(cursor.key(), prefix); found = cursor.next()) {
-                byte[] key = cursor.key();
-                var name = new String(key, prefix.length, key.length - prefix.length, StandardCharsets.UTF_8);
-                all.put(name, parse(parser, cursor.value()));
-            }
+        for (var record : view.records(prefix, Map::entry)) {
+            byte[] key = record.getKey();
+            var name = new String(key, prefix.length, key.length - prefix.length, StandardCharsets.UTF_8);
+            all.put(name, parse(parser, record.getValue()));
         }
         return all;
     }
@@ -76,10 +74,6 @@ final class AuthRecords {
         byte[] key = Arrays.copyOf(prefix, prefix.length + suffix.length);
         System.arraycopy(suffix, 0, key, prefix.length, suffix.length);
         return key;
-    }
-
-    private static boolean begins(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     private static <T> T parse(Parser<T> parser, byte[] record) {

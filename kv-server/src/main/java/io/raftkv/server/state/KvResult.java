@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 
-/** The result of applying a request; the same on every server. */
+/** The result of applying a request; the same on every server, except for the header of its response. */
 public sealed interface KvResult {
 
     /**
@@ -18,8 +18,8 @@ public sealed interface KvResult {
     /**
      * The request was executed.
      *
-     * @param response a PutResponse, DeleteRangeResponse, TxnResponse or CompactionResponse whose header contains only
-     *     the revision; or the response to one of the server's own requests, see {@link ApplyBatch}
+     * @param response a PutResponse, DeleteRangeResponse, TxnResponse or CompactionResponse; or the response to one of
+     *     the server's own requests, see {@link ApplyBatch}
      */
     record Done(Message response) implements KvResult {
         @Override

@@ -204,7 +204,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
             throws KvException {
         var before = batch.sessions().earlierOutcome(request);
         if (before != null) {
-            return Sessions.answerAgain(request.getWrite(), before);
+            return Sessions.answerAgain(request.getWrite(), before, batch.header(before.getRevision()));
         }
         try {
             Message response = execute(batch, caller, request.getWrite(), index, answer);

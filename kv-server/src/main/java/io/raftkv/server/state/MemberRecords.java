@@ -9,50 +9,49 @@ import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.Transaction;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes that members have announced, one record per member in {@link Space#META}. They are stored with the
- * {@link StoreState} because they are changed through the log, and so must be as durable as the applied index.
+ * The attributes that members have announced, and the ids of members whose removal was requested, with one record
+ * for each in {@link Space#META}. They are stored with the {@link StoreState} because they are changed through the
+ * log, and so must be as durable as the applied index.
  */
 final class MemberRecords {
     private static final byte[] PREFIX = "member/".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RETIRED = "retired/".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MARK = {1};
 
     private MemberRecords() {}
 
     static void put(Transaction transaction, MemberAttributes attributes) {
-        transaction.put(Space.META, key(attributes.getId()), attributes.toByteArray());
+        transaction.put(Space.META, BigEndian.append(PREFIX, attributes.getId()), attributes.toByteArray());
     }
 
     /** The attributes of a member, or null if it has announced none. */
     static @Nullable MemberAttributes get(ReadView view, long id) {
-        var value = view.get(Space.META, key(id));
+        var value = view.get(Space.META, BigEndian.append(PREFIX, id));
         return value == null ? null : decode(value);
     }
 
     /** The attributes of all members, ordered by their ids as unsigned numbers. */
     static List<MemberAttributes> all(ReadView view) {
-        var all = new ArrayList<MemberAttributes>();
-        try (var cursor = view.cursor(Space.META)) {
-            for (boolean found = cursor.seek(PREFIX); found && isMember(cursor.key()); found = cursor.next()) {
-                all.add(decode(cursor.value()));
-            }
-        }
-        return all;
+        return view.records(PREFIX, (key, value) -> decode(value));
     }
 
-    private static byte[] key(long id) {
-        var key = Arrays.copyOf(PREFIX, PREFIX.length + Long.BYTES);
-        BigEndian.putLong(key, PREFIX.length, id);
-        return key;
+    /** A retired id is never given to another member, so the votes of two members are never confused. */
+    static void retire(Transaction transaction, long id) {
+        transaction.put(Space.META, BigEndian.append(RETIRED, id), MARK);
     }
 
-    private static boolean isMember(byte[] key) {
-        return key.length == PREFIX.length + Long.BYTES
-                && Arrays.equals(key, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
+    static boolean isRetired(ReadView view, long id) {
+        return view.get(Space.META, BigEndian.append(RETIRED, id)) != null;
+    }
+
+    static SortedSet<Long> retired(ReadView view) {
+        return new TreeSet<>(view.records(RETIRED, (key, mark) -> BigEndian.getLong(key, RETIRED.length)));
     }
 
     private static MemberAttributes decode(byte[] value) {

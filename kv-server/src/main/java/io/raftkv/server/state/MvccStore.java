@@ -3,6 +3,7 @@ package io.raftkv.server.state;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
+import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.raft.core.Invariants;
@@ -21,21 +22,17 @@ import io.raftkv.server.mvcc.Lease;
 import io.raftkv.server.mvcc.LeaseListener;
 import io.raftkv.server.mvcc.LeaseRecords;
 import io.raftkv.server.mvcc.PageCounts;
-import io.raftkv.server.mvcc.RangePart;
 import io.raftkv.server.mvcc.RangeReader;
-import io.raftkv.server.mvcc.ReadOnlyOperations;
+import io.raftkv.server.mvcc.RangeReader.RangePart;
 import io.raftkv.server.mvcc.RecentEvents;
 import io.raftkv.server.mvcc.RecentVersions;
-import io.raftkv.server.mvcc.Revision;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.StoredVersion;
 import io.raftkv.server.mvcc.TxnRunner;
-import io.raftkv.server.mvcc.VisibleKeys;
 import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.rights.Access;
 import io.raftkv.server.rights.AuthState;
 import io.raftkv.server.rights.Caller;
-import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
@@ -44,6 +41,7 @@ import io.raftkv.server.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,12 +71,15 @@ public final class MvccStore {
     private volatile @Nullable StoreState settled;
 
     /**
-     * The users and roles. They change before the other data of a batch becomes visible, so whoever has read the data can
-     * rely on them being at least as new.
+     * The users and roles. They change before the other data of a batch becomes visible, so they are at least as new as
+     * any data that was read before.
      */
     private volatile AuthState auth;
 
     private volatile Runnable listener = () -> {};
+    private volatile Runnable retirementListener = () -> {};
+    private volatile LongFunction<ResponseHeader> headers =
+            revision -> ResponseHeader.newBuilder().setRevision(revision).build();
     private volatile int leaseCount;
     private volatile ActiveAlarms alarms;
 
@@ -109,7 +110,7 @@ public final class MvccStore {
             this.state = StoreState.of(view);
             this.settled = state;
             this.auth = AuthRecords.read(view);
-            checkNewestEvent(view, state);
+            state.checkNewestEvent(view);
             this.compaction = new Compaction(store, view, limits.recordsPerStep());
             this.leaseCount = LeaseRecords.all(view).size();
             this.alarms = ActiveAlarms.of(view);
@@ -162,7 +163,7 @@ public final class MvccStore {
             recent.clear();
             recentEvents.clear();
             store.install(lastIncludedIndex, received -> {
-                checkReceived(received, lastIncludedIndex);
+                state.checkReceived(received, lastIncludedIndex);
                 auth = AuthRecords.read(received);
             });
             try (var view = store.view()) {
@@ -176,21 +177,14 @@ public final class MvccStore {
             leaseCount = all.size();
             leaseListener.replaced(all);
         }
+        announceRetirement();
         listener.run();
     }
 
     /** Starts a batch of writes. Close it before starting the next one. Called only by the applier. */
     public ApplyBatch newBatch() {
         return new ApplyBatch(
-                this,
-                store.begin(),
-                recent,
-                recentEvents.newBatch(),
-                state,
-                auth,
-                leaseCount,
-                alarms,
-                limits.recordsPerStep());
+                this, store.begin(), recent, recentEvents.newBatch(), leaseCount, limits.recordsPerStep());
     }
 
     /**
@@ -208,6 +202,30 @@ public final class MvccStore {
      */
     public void onChange(Runnable listener) {
         this.listener = listener;
+    }
+
+    /** Sets the listener that the applier calls when {@link #retiredMembers()} may have changed. */
+    public void onRetirement(Runnable listener) {
+        retirementListener = listener;
+    }
+
+    void announceRetirement() {
+        retirementListener.run();
+    }
+
+    /** Sets how the header of a response is made from its revision. By default, it contains only the revision. */
+    public void respondWith(LongFunction<ResponseHeader> newHeaders) {
+        headers = newHeaders;
+    }
+
+    /** The header of a response at this revision. */
+    public ResponseHeader header(long revision) {
+        return headers.apply(revision);
+    }
+
+    /** The header of a response at the current revision. */
+    public ResponseHeader header() {
+        return header(state.revision());
     }
 
     /** The current users and roles. */
@@ -236,10 +254,16 @@ public final class MvccStore {
      * @param room limits the memory; a response that does not fit is refused
      */
     public RangeResponse range(RangeRequest request, Caller caller, AnswerRoom room) throws KvException {
-        var answer = GrowingAnswer.in(room);
-        var response = range(request, caller, answer);
-        answer.requireComplete();
-        return response;
+        var known = rangeOfRecentKey(request, caller, room);
+        if (known != null) {
+            return known;
+        }
+        return read(caller, room, (access, reader, answer) -> {
+            access.require(request);
+            return reader.range(request, answer)
+                    .setHeader(header(reader.revision()))
+                    .build();
+        });
     }
 
     /**
@@ -251,28 +275,10 @@ public final class MvccStore {
      */
     public RangePart rangePart(RangeRequest request, Caller caller, long enoughBytes, AnswerRoom room)
             throws KvException {
-        var answer = GrowingAnswer.in(room);
-        try (var view = store.view();
-                var keys = view.cursor(Space.KEYS)) {
-            var now = StoreState.of(view);
-            access(view, now, caller).require(request);
-            var part = reader(view, keys, now).part(request, enoughBytes, answer);
-            answer.requireComplete();
-            return part;
-        }
-    }
-
-    private RangeResponse range(RangeRequest request, Caller caller, GrowingAnswer answer) throws KvException {
-        var known = rangeOfRecentKey(request, caller, answer);
-        if (known != null) {
-            return known;
-        }
-        try (var view = store.view();
-                var keys = view.cursor(Space.KEYS)) {
-            var now = StoreState.of(view);
-            access(view, now, caller).require(request);
-            return reader(view, keys, now).range(request, answer);
-        }
+        return read(caller, room, (access, reader, answer) -> {
+            access.require(request);
+            return reader.part(request, enoughBytes, answer);
+        });
     }
 
     /**
@@ -285,7 +291,7 @@ public final class MvccStore {
      * state changes there is no answer, because a search may already have shown the next revision to a client, and this
      * client must not see the old one again.
      */
-    private @Nullable RangeResponse rangeOfRecentKey(RangeRequest request, Caller caller, GrowingAnswer answer)
+    private @Nullable RangeResponse rangeOfRecentKey(RangeRequest request, Caller caller, AnswerRoom room)
             throws KvException {
         if (!request.getRangeEnd().isEmpty() || request.getRevision() > 0) {
             return null;
@@ -301,20 +307,37 @@ public final class MvccStore {
         }
         new Access(rights, caller).require(request);
         RangeReader.check(request, now.revision(), now.compactedRevision());
-        if (!newest.isAlive()) {
-            return RangeReader.range(VisibleKeys.of(null), request, now.revision(), answer);
+        StoredVersion version = null;
+        if (newest.isAlive()) {
+            byte[] versionKey = newest.versionKey(request.getKey());
+            byte[] stored = store.get(Space.KEYS, versionKey);
+            if (stored == null) {
+                return null;
+            }
+            version = new StoredVersion(versionKey, stored);
         }
-        byte[] versionKey = newest.versionKey(request.getKey());
-        byte[] stored = store.get(Space.KEYS, versionKey);
-        return stored == null
-                ? null
-                : RangeReader.range(
-                        VisibleKeys.of(new StoredVersion(versionKey, stored)), request, now.revision(), answer);
+        var answer = GrowingAnswer.in(room);
+        var response = RangeReader.ofSingleKey(version, request, answer);
+        answer.requireComplete();
+        return response.setHeader(header(now.revision())).build();
     }
 
-    private RangeReader reader(ReadView view, Cursor keys, StoreState now) {
-        var counter = new KeyCounter(view, keys, now.compactedRevision(), pageCounts);
-        return new RangeReader(keys, now.revision(), now.compactedRevision(), counter);
+    private interface Reading<T> {
+        T run(Access access, RangeReader reader, GrowingAnswer answer) throws KvException;
+    }
+
+    /** Reads keys and rights from one view. Refuses a response that does not fit into {@code room}. */
+    private <T> T read(Caller caller, AnswerRoom room, Reading<T> reading) throws KvException {
+        var answer = GrowingAnswer.in(room);
+        try (var view = store.view();
+                var keys = view.cursor(Space.KEYS)) {
+            var now = StoreState.of(view);
+            var counter = new KeyCounter(view, keys, now.compactedRevision(), pageCounts);
+            var reader = new RangeReader(keys, now.revision(), now.compactedRevision(), counter);
+            T response = reading.run(access(view, now, caller), reader, answer);
+            answer.requireComplete();
+            return response;
+        }
     }
 
     /** Answers a read-only Txn from the committed state; see {@link TxnRoute}. */
@@ -329,20 +352,11 @@ public final class MvccStore {
      * @param room limits the memory; a response that does not fit is refused
      */
     public TxnResponse readOnlyTxn(TxnRequest request, Caller caller, AnswerRoom room) throws KvException {
-        var answer = GrowingAnswer.in(room);
-        try (var view = store.view();
-                var keys = view.cursor(Space.KEYS)) {
-            var now = StoreState.of(view);
-            access(view, now, caller).require(request);
-            var response = new TxnRunner(new ReadOnlyOperations(reader(view, keys, now), answer)).run(request);
-            answer.requireComplete();
-            return response;
-        }
-    }
-
-    /** Like {@link #leases(Caller, AnswerRoom)}, for the member itself. */
-    public List<Lease> leases(AnswerRoom room) throws KvException {
-        return leases(Caller.MEMBER, room);
+        return read(caller, room, (access, reader, answer) -> {
+            access.require(request);
+            var response = new TxnRunner(reader, answer).run(request);
+            return response.setHeader(header(reader.revision())).build();
+        });
     }
 
     /**
@@ -388,11 +402,6 @@ public final class MvccStore {
         }
     }
 
-    /** Like {@link #keysOf(long, Caller, AnswerRoom)}, for the member itself. */
-    public List<ByteString> keysOf(long lease, AnswerRoom room) throws KvException {
-        return keysOf(lease, Caller.MEMBER, room);
-    }
-
     /**
      * The keys that are attached to a lease, in order. Empty if the lease does not exist.
      *
@@ -434,7 +443,7 @@ public final class MvccStore {
     /** The ids of members whose removal was requested. */
     public SortedSet<Long> retiredMembers() {
         try (var view = store.view()) {
-            return RetiredMembers.all(view);
+            return MemberRecords.retired(view);
         }
     }
 
@@ -499,37 +508,5 @@ public final class MvccStore {
         settled = next;
         compaction.compactTo(next.compactedRevision());
         listener.run();
-    }
-
-    /**
-     * Checks the state of a received snapshot. With a wrong index or an older revision, this member would permanently
-     * differ from the others.
-     */
-    private void checkReceived(ReadView received, long lastIncludedIndex) {
-        var next = StoreState.of(received);
-        if (next.appliedIndex() != lastIncludedIndex) {
-            throw new DamagedStoreException("the snapshot received for entry " + lastIncludedIndex
-                    + " contains the entries up to " + next.appliedIndex());
-        }
-        checkNewestEvent(received, next);
-        Invariants.check(
-                next.revision() >= state.revision() && next.compactedRevision() >= state.compactedRevision(),
-                () -> "a snapshot of " + next + " would undo revisions of " + state);
-    }
-
-    /**
-     * Every revision above 1 has events, and compaction keeps those of the newest, so the newest event must have the
-     * current revision.
-     */
-    private static void checkNewestEvent(ReadView view, StoreState state) {
-        try (var revisions = view.cursor(Space.REVISIONS)) {
-            long newest = revisions.seekBackward(Revision.encode(Long.MAX_VALUE, Integer.MAX_VALUE))
-                    ? Revision.decode(revisions.key()).main()
-                    : StoreState.EMPTY.revision();
-            if (newest != state.revision()) {
-                throw new DamagedStoreException("the store is damaged: its revision is " + state.revision()
-                        + " but its newest event has revision " + newest);
-            }
-        }
     }
 }

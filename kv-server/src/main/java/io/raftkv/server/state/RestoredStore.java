@@ -5,12 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.server.mvcc.Compaction;
 import io.raftkv.server.mvcc.EtcdEvent;
-import io.raftkv.server.mvcc.EventKind;
+import io.raftkv.server.mvcc.EtcdEvent.MalformedEventException;
 import io.raftkv.server.mvcc.Interval;
 import io.raftkv.server.mvcc.KeyScan;
 import io.raftkv.server.mvcc.Lease;
 import io.raftkv.server.mvcc.LeaseRecords;
-import io.raftkv.server.mvcc.MalformedEventException;
 import io.raftkv.server.mvcc.Revision;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.StoredVersion;
@@ -89,7 +88,10 @@ public final class RestoredStore implements AutoCloseable {
 
     private void put(Revision revision, boolean isDeletion, KeyValue pair) {
         byte[] key = VersionKey.of(
-                pair.getKey(), revision.main(), revision.sub(), isDeletion ? EventKind.DELETE : EventKind.PUT);
+                pair.getKey(),
+                revision.main(),
+                revision.sub(),
+                isDeletion ? VersionKey.Kind.DELETE : VersionKey.Kind.PUT);
         byte[] stored = isDeletion
                 ? StoredVersion.TOMBSTONE
                 : StoredVersion.encode(pair.getCreateRevision(), pair.getVersion(), pair.getLease(), pair.getValue());

@@ -19,8 +19,6 @@ import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.Transaction;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -101,10 +99,10 @@ public final class Sessions {
         if (count >= MAX_SESSIONS) {
             endOldest();
         } else {
-            transaction.put(Space.META, COUNT, numbers(NOTHING, count + 1));
+            transaction.put(Space.META, COUNT, BigEndian.of(count + 1));
         }
         put(new Session(id, index, 0));
-        transaction.put(Space.META, numbers(USED, index, id), NOTHING);
+        transaction.put(Space.META, BigEndian.append(USED, index, id), NOTHING);
     }
 
     /**
@@ -125,7 +123,7 @@ public final class Sessions {
         if (write.getNumber() - answered > MAX_UNANSWERED) {
             throw new KvException(KvError.SESSION_TOO_BUSY);
         }
-        byte[] outcome = transaction.get(Space.META, numbers(SESSION, write.getSession(), write.getNumber()));
+        byte[] outcome = transaction.get(Space.META, BigEndian.append(SESSION, write.getSession(), write.getNumber()));
         return outcome == null ? null : parse(outcome);
     }
 
@@ -139,13 +137,13 @@ public final class Sessions {
         long answered = Math.max(before.answered(), write.getAnswered());
         long last = Math.min(answered, before.answered() + MAX_UNANSWERED);
         for (long number = before.answered() + 1; number <= last; number++) {
-            transaction.delete(Space.META, numbers(SESSION, id, number));
+            transaction.delete(Space.META, BigEndian.append(SESSION, id, number));
         }
-        transaction.put(Space.META, numbers(SESSION, id, write.getNumber()), outcome.toByteArray());
+        transaction.put(Space.META, BigEndian.append(SESSION, id, write.getNumber()), outcome.toByteArray());
         boolean isNoted = index - before.usedAt() < ENTRIES_BETWEEN_NOTES;
         if (!isNoted) {
-            transaction.delete(Space.META, numbers(USED, before.usedAt(), id));
-            transaction.put(Space.META, numbers(USED, index, id), NOTHING);
+            transaction.delete(Space.META, BigEndian.append(USED, before.usedAt(), id));
+            transaction.put(Space.META, BigEndian.append(USED, index, id), NOTHING);
         }
         put(new Session(id, isNoted ? before.usedAt() : index, answered));
     }
@@ -171,11 +169,11 @@ public final class Sessions {
      *
      * @throws KvException if the write was refused the first time
      */
-    static Message answerAgain(InternalRequest write, SessionOutcome outcome) throws KvException {
+    static Message answerAgain(InternalRequest write, SessionOutcome outcome, ResponseHeader header)
+            throws KvException {
         if (!outcome.getRefused().isEmpty()) {
             throw new KvException(KvError.valueOf(outcome.getRefused()));
         }
-        var header = ResponseHeader.newBuilder().setRevision(outcome.getRevision());
         return switch (write.getRequestCase()) {
             case PUT -> PutResponse.newBuilder().setHeader(header).build();
             case DELETE_RANGE ->
@@ -187,15 +185,16 @@ public final class Sessions {
                 TxnResponse.newBuilder()
                         .setHeader(header)
                         .setSucceeded(outcome.getSucceeded())
-                        .addAllResponses(puts(write.getTxn(), outcome.getSucceeded(), header))
+                        .addAllResponses(puts(write.getTxn(), outcome))
                         .build();
             default ->
                 throw new IllegalStateException("not a write that a session can repeat: " + write.getRequestCase());
         };
     }
 
-    private static List<ResponseOp> puts(TxnRequest txn, boolean succeeded, ResponseHeader.Builder header) {
-        List<RequestOp> executed = succeeded ? txn.getSuccessList() : txn.getFailureList();
+    private static List<ResponseOp> puts(TxnRequest txn, SessionOutcome outcome) {
+        var header = ResponseHeader.newBuilder().setRevision(outcome.getRevision());
+        List<RequestOp> executed = outcome.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
         var answer = ResponseOp.newBuilder()
                 .setResponsePut(PutResponse.newBuilder().setHeader(header))
                 .build();
@@ -205,25 +204,19 @@ public final class Sessions {
     private void endOldest() {
         byte[] oldest;
         try (var cursor = transaction.cursor(Space.META)) {
-            if (!cursor.seek(USED) || !begins(cursor.key(), USED)) {
+            if (!cursor.seek(USED) || !cursor.hasPrefix(USED)) {
                 throw new DamagedStoreException(
                         "the store is damaged: it contains sessions, but does not record their last use");
             }
             oldest = cursor.key();
         }
         transaction.delete(Space.META, oldest);
-        byte[] session = numbers(SESSION, BigEndian.getLong(oldest, USED.length + Long.BYTES));
-        var records = new ArrayList<byte[]>();
-        try (var cursor = transaction.cursor(Space.META)) {
-            for (boolean found = cursor.seek(session); found && begins(cursor.key(), session); found = cursor.next()) {
-                records.add(cursor.key());
-            }
-        }
-        records.forEach(record -> transaction.delete(Space.META, record));
+        byte[] session = BigEndian.append(SESSION, BigEndian.getLong(oldest, USED.length + Long.BYTES));
+        transaction.records(session, (key, value) -> key).forEach(record -> transaction.delete(Space.META, record));
     }
 
     private @Nullable Session get(long id) {
-        byte[] record = transaction.get(Space.META, numbers(SESSION, id));
+        byte[] record = transaction.get(Space.META, BigEndian.append(SESSION, id));
         return record == null
                 ? null
                 : new Session(id, BigEndian.getLong(record, 0), BigEndian.getLong(record, Long.BYTES));
@@ -231,25 +224,15 @@ public final class Sessions {
 
     private void put(Session session) {
         transaction.put(
-                Space.META, numbers(SESSION, session.id()), numbers(NOTHING, session.usedAt(), session.answered()));
+                Space.META,
+                BigEndian.append(SESSION, session.id()),
+                BigEndian.of(session.usedAt(), session.answered()));
         haveChanged = true;
     }
 
     private long count() {
         byte[] count = transaction.get(Space.META, COUNT);
         return count == null ? 0 : BigEndian.getLong(count, 0);
-    }
-
-    private static byte[] numbers(byte[] prefix, long... numbers) {
-        byte[] bytes = Arrays.copyOf(prefix, prefix.length + numbers.length * Long.BYTES);
-        for (int i = 0; i < numbers.length; i++) {
-            BigEndian.putLong(bytes, prefix.length + i * Long.BYTES, numbers[i]);
-        }
-        return bytes;
-    }
-
-    private static boolean begins(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     private static SessionOutcome parse(byte[] outcome) {

@@ -1,5 +1,7 @@
 package io.raftkv.server.store;
 
+import java.util.Arrays;
+
 /**
  * A position in the ordered entries of one {@link Space}. Each move returns whether the cursor is on an entry. If it is
  * not, only seeks are allowed next. After a write to its transaction, a cursor must seek before it is used again.
@@ -20,6 +22,12 @@ public interface Cursor extends AutoCloseable {
 
     /** The key of the current entry. */
     byte[] key();
+
+    /** Whether the key of the current entry begins with {@code prefix}. */
+    default boolean hasPrefix(byte[] prefix) {
+        byte[] key = key();
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+    }
 
     /** The value of the current entry. */
     byte[] value();

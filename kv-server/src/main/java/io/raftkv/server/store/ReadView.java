@@ -1,5 +1,8 @@
 package io.raftkv.server.store;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A consistent state of an {@link OrderedStore}, for use by one thread at a time. */
@@ -10,6 +13,17 @@ public interface ReadView extends AutoCloseable {
 
     /** A new cursor, which must seek before it is read. Close it before this view. */
     Cursor cursor(Space space);
+
+    /** Decodes the key and the value of each record in {@link Space#META} that has this prefix, in order. */
+    default <T> List<T> records(byte[] prefix, BiFunction<byte[], byte[], T> decode) {
+        var records = new ArrayList<T>();
+        try (var cursor = cursor(Space.META)) {
+            for (boolean found = cursor.seek(prefix); found && cursor.hasPrefix(prefix); found = cursor.next()) {
+                records.add(decode.apply(cursor.key(), cursor.value()));
+            }
+        }
+        return records;
+    }
 
     /** Releases the view. */
     @Override

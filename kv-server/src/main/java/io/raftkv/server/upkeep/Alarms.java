@@ -5,19 +5,17 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
-import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.KvError;
-import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.state.MvccStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lists, raises and clears the alarms of the cluster, on any member. All methods return immediately. As with {@link
- * ReplicatedStore}, the headers of responses contain only the revision, and futures fail with the same exceptions.
+ * Lists, raises and clears the alarms of the cluster, on any member. All methods return immediately. Futures fail
+ * as those of {@link ReplicatedStore} do.
  */
 public final class Alarms {
 
@@ -48,8 +46,7 @@ public final class Alarms {
     public CompletableFuture<AlarmResponse> request(AlarmRequest request) {
         return request.getAction() == AlarmRequest.AlarmAction.GET
                 ? replicated.read(() -> AlarmResponse.newBuilder()
-                        .setHeader(ResponseHeader.newBuilder()
-                                .setRevision(store.state().revision()))
+                        .setHeader(store.header())
                         .addAllAlarms(store.alarms().list(request.getAlarmValue()))
                         .build())
                 : change(request);
@@ -68,15 +65,10 @@ public final class Alarms {
                 .build());
     }
 
-    /**
-     * During an upgrade, a log entry about an alarm would stop the members that still run an older release. So alarms
-     * can only be raised when all members know them.
-     */
+    /** Alarms can be raised only when all members support them. */
     private CompletableFuture<AlarmResponse> change(AlarmRequest request) {
-        return level.hasReached(CommonLevel.ALARMS)
-                .thenCompose(isKnown -> isKnown
-                        ? replicated.propose(
-                                InternalRequest.newBuilder().setAlarm(request).build(), AlarmResponse.class)
-                        : CompletableFuture.failedFuture(new KvException(KvError.NOT_CAPABLE)));
+        var entry = InternalRequest.newBuilder().setAlarm(request).build();
+        return level.ifReached(
+                CommonLevel.ALARMS, KvError.NOT_CAPABLE, () -> replicated.propose(entry, AlarmResponse.class));
     }
 }

@@ -1,8 +1,6 @@
 package io.raftkv.server.upkeep;
 
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.config.Retention;
@@ -22,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Compacts the store regularly, at the same times as etcd. Only the leader does so, but every member records when the
  * store had which revision, so a new leader can continue.
  */
-public final class AutoCompaction implements AutoCloseable {
+public final class AutoCompaction implements LoopBody {
 
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
 
@@ -41,7 +39,6 @@ public final class AutoCompaction implements AutoCloseable {
     private final BooleanSupplier isLeader;
     private final MvccStore store;
     private final ReplicatedStore replicated;
-    private final Loop loop;
 
     /** The samples of the retained period, and one that is older. */
     private final Deque<Sample> samples = new ArrayDeque<>();
@@ -53,27 +50,15 @@ public final class AutoCompaction implements AutoCloseable {
      *
      * @param isLeader whether this member is the leader
      */
-    public AutoCompaction(
-            Environment environment,
-            Retention retention,
-            BooleanSupplier isLeader,
-            MvccStore store,
-            ReplicatedStore replicated) {
+    public AutoCompaction(Retention retention, BooleanSupplier isLeader, MvccStore store, ReplicatedStore replicated) {
         this.retention = retention;
         this.isLeader = isLeader;
         this.store = store;
         this.replicated = replicated;
-        this.loop = environment.newLoop("auto-compaction", this::run);
     }
 
-    /** Starts, if there is a limited retention. */
-    public void start() {
-        if (!(retention instanceof Retention.Everything)) {
-            loop.start();
-        }
-    }
-
-    private long run(long now) {
+    @Override
+    public long run(long now) {
         return switch (retention) {
             case Retention.Everything none -> LoopBody.WHEN_WOKEN;
             case Retention.Period period -> keep(period.time().toNanos(), now);
@@ -118,10 +103,5 @@ public final class AutoCompaction implements AutoCloseable {
         if (!(cause instanceof KvException refused && refused.error() == KvError.COMPACTED)) {
             LOG.warn("automatic compaction failed, will try again revision={} cause={}", revision, cause.getMessage());
         }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -15,9 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,15 +22,15 @@ import org.slf4j.LoggerFactory;
  * Warns once a day if a certificate of this server expires soon, has expired or is not valid yet, and provides metrics
  * of the times at which they expire. The files are read each time, because they may have been renewed.
  */
-public final class CertificateExpiry implements AutoCloseable {
+public final class CertificateExpiry {
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
 
     private static final Duration SOON = Duration.ofDays(30);
 
     /**
-     * Of a short validity, the last quarter counts as soon. Programs that renew certificates by themselves do so
-     * earlier, so a warning means that they have failed.
+     * If a certificate is valid only for a short time, warnings begin in its last quarter. Programs that renew
+     * certificates by themselves do so earlier, so a warning means that they have failed.
      */
     private static final int SHARE = 4;
 
@@ -51,8 +48,8 @@ public final class CertificateExpiry implements AutoCloseable {
     }
 
     private final List<Own> certificates = new ArrayList<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("certificate-expiry").daemon().factory());
+
+    private boolean isStarting = true;
 
     /** Finds the certificates of this configuration. */
     public CertificateExpiry(ServerConfig config) {
@@ -99,13 +96,16 @@ public final class CertificateExpiry implements AutoCloseable {
         }
     }
 
-    /** Starts checking. Does not block. */
-    public void start() {
+    /** Checks once, and returns whether to check again. One thread must call this at the start, and then daily. */
+    public boolean look() {
         for (var own : certificates) {
             // If a generated certificate has expired, this start will replace it.
-            long firstDay = own.isGenerated() ? 1 : 0;
-            var unused = thread.scheduleAtFixedRate(() -> look(own), firstDay, 1, TimeUnit.DAYS);
+            if (!isStarting || !own.isGenerated()) {
+                look(own);
+            }
         }
+        isStarting = false;
+        return !certificates.isEmpty();
     }
 
     private static void look(Own own) {
@@ -139,11 +139,5 @@ public final class CertificateExpiry implements AutoCloseable {
         var share = Duration.between(from, until).dividedBy(SHARE);
         var soon = share.compareTo(SOON) < 0 ? share : SOON;
         return now.isBefore(until.minus(soon)) ? "" : "expires on " + until;
-    }
-
-    /** Stops checking. */
-    @Override
-    public void close() {
-        thread.shutdownNow();
     }
 }

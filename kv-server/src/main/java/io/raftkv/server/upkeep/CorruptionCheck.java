@@ -2,8 +2,7 @@ package io.raftkv.server.upkeep;
 
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.raft.core.RoleName;
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.kv.ReplicatedStore;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Compares the members' data. While this member is the leader, it does so regularly, and raises the alarm CORRUPT for
  * members with different data. Each check reads the entire store of every member.
  */
-public final class CorruptionCheck implements AutoCloseable {
+public final class CorruptionCheck implements LoopBody {
 
     /** Stands for a difference if no majority has the same data, so that nobody knows which member is damaged. */
     public static final long UNKNOWN_MEMBER = Comparison.UNKNOWN;
@@ -36,7 +35,6 @@ public final class CorruptionCheck implements AutoCloseable {
     private final PeerHashes peers;
     private final Alarms alarms;
     private final long everyNanos;
-    private final Loop loop;
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
 
     /** When to check next; 0 before the first turn. */
@@ -46,10 +44,9 @@ public final class CorruptionCheck implements AutoCloseable {
      * Checks of a member's cluster.
      *
      * @param status provides the Raft status of this member
-     * @param every how often to check; 0 for never
+     * @param every how often to check, if this runs as a loop
      */
     public CorruptionCheck(
-            Environment environment,
             Supplier<RaftStatus> status,
             MvccStore store,
             ReplicatedStore replicated,
@@ -62,17 +59,10 @@ public final class CorruptionCheck implements AutoCloseable {
         this.peers = peers;
         this.alarms = alarms;
         this.everyNanos = every.toNanos();
-        this.loop = environment.newLoop("corruption-check", this::run);
     }
 
-    /** Starts the regular checks, if there are any. */
-    public void start() {
-        if (everyNanos > 0) {
-            loop.start();
-        }
-    }
-
-    private long run(long now) {
+    @Override
+    public long run(long now) {
         if (nextCheck == 0) {
             nextCheck = now + everyNanos;
         }
@@ -138,10 +128,5 @@ public final class CorruptionCheck implements AutoCloseable {
                     "could not check the members' data, will try again cause={}",
                     RaftNode.causeOf(failure).getMessage());
         }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -1,7 +1,6 @@
 package io.raftkv.server.upkeep;
 
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.rocksdb.RocksStore;
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Checks the disk once a second. The store then leaves the remaining space to the log, and if the log itself has filled
  * the disk, it is shortened before anyone has to delete data.
  */
-public final class FreeSpaceWatch implements AutoCloseable {
+public final class FreeSpaceWatch implements LoopBody {
 
     private static final Logger LOG = LoggerFactory.getLogger(FreeSpaceWatch.class);
 
@@ -21,19 +20,14 @@ public final class FreeSpaceWatch implements AutoCloseable {
 
     private final RocksStore store;
     private final RaftNode<?> node;
-    private final Loop loop;
 
-    public FreeSpaceWatch(Environment environment, RocksStore store, RaftNode<?> node) {
+    public FreeSpaceWatch(RocksStore store, RaftNode<?> node) {
         this.store = store;
         this.node = node;
-        this.loop = environment.newLoop("free-space", this::look);
     }
 
-    public void start() {
-        loop.start();
-    }
-
-    private long look(long now) {
+    @Override
+    public long run(long now) {
         try {
             store.followFreeSpace();
             if (!node.diskShortage().isEmpty()) {
@@ -45,10 +39,5 @@ public final class FreeSpaceWatch implements AutoCloseable {
                     e.getMessage());
         }
         return now + EVERY_NANOS;
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -1,15 +1,12 @@
 package io.raftkv.server.upkeep;
 
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.config.Url;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.proto.PeerHashRequest;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,21 +26,12 @@ public record PeerHashSurvey(RaftNode<?> node, ClusterIdentity identity, PeerCli
                 .setRevision(revision)
                 .build();
         var hashes = new HashMap<Long, KvHash>();
-        for (var answer : peers.hashes(otherUrls(), question)) {
+        var addresses = node.status().configuration().addresses();
+        for (var answer : peers.hashes(PeerUrls.except(identity.memberId(), addresses), question)) {
             hashes.put(
                     answer.getMemberId(),
                     new KvHash(answer.getHash(), answer.getCompactedRevision(), answer.getRevision()));
         }
         return hashes;
-    }
-
-    private List<Url> otherUrls() {
-        var urls = new ArrayList<Url>();
-        node.status().configuration().addresses().forEach((member, joined) -> {
-            if (member != identity.memberId()) {
-                PeerUrls.split(joined).forEach(url -> urls.add(Url.parse("peer URL", url)));
-            }
-        });
-        return urls;
     }
 }

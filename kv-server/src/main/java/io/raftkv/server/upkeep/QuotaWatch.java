@@ -1,8 +1,7 @@
 package io.raftkv.server.upkeep;
 
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
-import io.raftkv.raft.node.Environment;
-import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.kv.SpaceQuota;
 import io.raftkv.server.state.MvccStore;
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Raises the alarm NOSPACE for this member when its store reaches the quota: at once for a refused request of a client,
  * and within a second if the store has grown by the requests of other members.
  */
-public final class QuotaWatch implements AutoCloseable {
+public final class QuotaWatch implements LoopBody {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuotaWatch.class);
 
@@ -29,7 +28,6 @@ public final class QuotaWatch implements AutoCloseable {
     private final SpaceQuota quota;
     private final Alarms alarms;
     private final long self;
-    private final Loop loop;
 
     /** The last attempt to raise the alarm. */
     private CompletableFuture<?> raising = CompletableFuture.completedFuture(null);
@@ -42,21 +40,16 @@ public final class QuotaWatch implements AutoCloseable {
      *
      * @param self the id of this member
      */
-    public QuotaWatch(Environment environment, MvccStore store, SpaceQuota quota, Alarms alarms, long self) {
+    public QuotaWatch(MvccStore store, SpaceQuota quota, Alarms alarms, long self) {
         this.store = store;
         this.quota = quota;
         this.alarms = alarms;
         this.self = self;
-        this.loop = environment.newLoop("quota", this::look);
-    }
-
-    /** Starts watching. */
-    public void start() {
         quota.onExceeded(this::raise);
-        loop.start();
     }
 
-    private long look(long now) {
+    @Override
+    public long run(long now) {
         try {
             if (store.alarms().has(self, AlarmType.NOSPACE)) {
                 raiseAt = now + AFTER_CLEARING_NANOS;
@@ -89,10 +82,5 @@ public final class QuotaWatch implements AutoCloseable {
         } else {
             LOG.debug("could not raise the alarm NOSPACE, will try again", failure);
         }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

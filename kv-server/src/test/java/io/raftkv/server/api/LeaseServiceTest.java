@@ -15,7 +15,9 @@ class LeaseServiceTest {
     private final SimulatedLocks cluster = new SimulatedLocks();
     private final AtomicLong revision = new AtomicLong(3);
     private final LeaseService service = new LeaseService(
-            cluster.waiting().leases(), new AnswerMemory(1 << 20), new ResponseHeaders(1, 1, () -> 1), revision::get);
+            cluster.waiting().leases(),
+            new AnswerMemory(1 << 20),
+            () -> new ResponseHeaders(1, 1, () -> 1).at(revision.get()));
 
     @Test
     void renewalNamesNoRevisionThatTheLeaseMayNotHaveReached() {

@@ -23,12 +23,12 @@ class RangeStreamTest {
 
     private final SimulatedMember member = new SimulatedMember();
     private final AnswerMemory memory = new AnswerMemory(MEMORY_BYTES);
-    private final KvService service =
-            new KvService(member.replicated(), memory, new ResponseHeaders(0xc1, 0xa1, () -> 7));
+    private final KvService service = new KvService(member.replicated(), memory);
     private final TestCall<RangeStreamResponse> call = new TestCall<>();
 
     @BeforeEach
     void write() {
+        member.store().respondWith(new ResponseHeaders(0xc1, 0xa1, () -> 7)::at);
         for (int i = 0; i < KEYS; i++) {
             member.await(member.replicated()
                     .put(PutRequest.newBuilder()

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftkv.server.backup.TestSnapshots;
 import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.rocksdb.RocksStore;
 import java.io.File;
@@ -64,8 +65,10 @@ class EtcdSnapshotIT {
                 var back = new MvccStore(rocks);
                 assertThat(back.hash(0).hash()).isEqualTo(hash);
                 assertThat(back.state().revision()).isEqualTo(store.state().revision() + 1);
-                assertThat(back.keysOf(5, AnswerRoom.UNLIMITED))
-                        .hasSize(store.keysOf(5, AnswerRoom.UNLIMITED).size() + 1);
+                assertThat(back.keysOf(5, Caller.MEMBER, AnswerRoom.UNLIMITED))
+                        .hasSize(store.keysOf(5, Caller.MEMBER, AnswerRoom.UNLIMITED)
+                                        .size()
+                                + 1);
             }
         } finally {
             etcd.destroyForcibly().waitFor();

@@ -15,6 +15,7 @@ import io.raftkv.server.mvcc.Steps.Step;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.TestStore;
 import io.raftkv.server.mvcc.Transfer;
+import io.raftkv.server.rights.Caller;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.memory.MemoryStore;
 import io.raftkv.server.store.rocksdb.CrashImage;
@@ -130,7 +131,7 @@ class MvccStorePropertyTest {
                         .extracting(Lease::id, Lease::renewedAt)
                         .isEqualTo(model.leases());
                 for (Lease lease : store.leases()) {
-                    assertThat(answer(() -> store.keysOf(lease.id(), AnswerRoom.UNLIMITED)))
+                    assertThat(answer(() -> store.keysOf(lease.id(), Caller.MEMBER, AnswerRoom.UNLIMITED)))
                             .isEqualTo(model.keysOf(lease.id()));
                 }
             }

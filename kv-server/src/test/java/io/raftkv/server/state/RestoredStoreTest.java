@@ -4,8 +4,8 @@ import static io.raftkv.server.mvcc.Requests.delete;
 import static io.raftkv.server.mvcc.Requests.everything;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.server.mvcc.EtcdEvent.MalformedEventException;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.mvcc.MalformedEventException;
 import io.raftkv.server.mvcc.TestStore;
 import io.raftkv.server.store.Space;
 import java.io.IOException;

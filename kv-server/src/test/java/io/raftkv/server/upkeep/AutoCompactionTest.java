@@ -68,8 +68,8 @@ class AutoCompactionTest {
     }
 
     private void start(Retention retention) {
-        new AutoCompaction(member.environment(), retention, () -> isLeader, member.store(), member.replicated())
-                .start();
+        var compaction = new AutoCompaction(retention, () -> isLeader, member.store(), member.replicated());
+        member.environment().newLoop("compaction", compaction).start();
         member.environment().run();
     }
 

@@ -29,9 +29,7 @@ class CertificateExpiryTest {
         var key = directory.resolve("server.key");
         var registry = new SimpleMeterRegistry();
         certificate(Duration.ofDays(1)).write(file, key);
-        try (var expiry = new CertificateExpiry(config(file, key))) {
-            expiry.register(registry);
-        }
+        new CertificateExpiry(config(file, key)).register(registry);
         var gauge = registry.get("raftkv.certificate.expiry.timestamp")
                 .tag("port", "client")
                 .gauge();

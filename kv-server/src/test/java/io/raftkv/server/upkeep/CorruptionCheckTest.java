@@ -81,15 +81,9 @@ class CorruptionCheckTest {
     }
 
     private void start(PeerHashes peers) {
-        new CorruptionCheck(
-                        member.environment(),
-                        member.node()::status,
-                        member.store(),
-                        member.replicated(),
-                        peers,
-                        alarms,
-                        EVERY)
-                .start();
+        var check =
+                new CorruptionCheck(member.node()::status, member.store(), member.replicated(), peers, alarms, EVERY);
+        member.environment().newLoop("check", check).start();
         member.environment().run();
     }
 

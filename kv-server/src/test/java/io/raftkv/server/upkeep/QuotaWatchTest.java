@@ -32,11 +32,11 @@ class QuotaWatchTest {
     private final SimulatedMember member = new SimulatedMember(QUOTA);
     private final Alarms alarms =
             new Alarms(member.replicated(), member.store(), new CommonLevel(member.node(), member.replicated()));
-    private final QuotaWatch watch = new QuotaWatch(member.environment(), member.store(), member.quota(), alarms, 1);
+    private final QuotaWatch watch = new QuotaWatch(member.store(), member.quota(), alarms, 1);
 
     @BeforeEach
     void start() {
-        watch.start();
+        member.environment().newLoop("quota", watch).start();
     }
 
     @Test

@@ -20,7 +20,7 @@ import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.Enrolment;
-import io.raftkv.server.mvcc.MalformedEventException;
+import io.raftkv.server.mvcc.EtcdEvent.MalformedEventException;
 import io.raftkv.server.mvcc.Revision;
 import io.raftkv.server.state.RestoredStore;
 import io.raftkv.server.store.OrderedStore;

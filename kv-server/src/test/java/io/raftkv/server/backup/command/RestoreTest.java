@@ -70,9 +70,9 @@ class RestoreTest {
         for (long revision = compacted; revision <= store.state().revision(); revision++) {
             contents.add(store.hash(revision));
         }
-        for (var lease : store.leases(AnswerRoom.UNLIMITED)) {
+        for (var lease : store.leases()) {
             contents.add(lease.id() + " " + lease.ttlSeconds());
-            contents.addAll(store.keysOf(lease.id(), AnswerRoom.UNLIMITED));
+            contents.addAll(store.keysOf(lease.id(), Caller.MEMBER, AnswerRoom.UNLIMITED));
         }
         return contents;
     }
