@@ -40,7 +40,7 @@ final class Practice implements AutoCloseable {
     /**
      * For the first client URL, which must not require TLS.
      *
-     * @param pause is taken again and again while others are connected
+     * @param pause is repeated while other clients are connected
      */
     Practice(ServerConfig config, ClientPorts ports, Pause pause) {
         this.ports = ports;
@@ -60,8 +60,8 @@ final class Practice implements AutoCloseable {
     }
 
     /**
-     * Pauses while others are connected, such as a probe that waits for this server. Ends early after a minute, or when a read
-     * fails, for example because users have to log in.
+     * Pauses while other clients are connected, such as a probe that waits for this server. Ends early after a minute,
+     * or when a read fails, for example because users have to log in.
      */
     void read(int reads) {
         long end = System.nanoTime() + LIMIT.toNanos();

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /**
  * Whether a server still processes requests, even if it can only refuse them. A lost majority or a full disk does not
- * matter, because a restart does not help against it.
+ * matter, because a restart would not fix either.
  */
 final class Pulse {
 

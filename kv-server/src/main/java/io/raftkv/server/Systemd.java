@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd when this process is ready and when it stops and, if the unit has a watchdog, that it still works. Does
- * nothing if systemd did not ask for it with the variables {@code NOTIFY_SOCKET} and {@code WATCHDOG_USEC}.
+ * Tells systemd when this process is ready and when it stops and, if the unit has a watchdog, that it still works.
+ * Does nothing if systemd did not ask for it with the variables {@code NOTIFY_SOCKET} and {@code WATCHDOG_USEC}.
  *
- * <p>Java has no datagram sockets for local addresses, but Netty has. The program {@code systemd-notify} would be another
- * process, from which systemd accepts messages only if the unit allows it.
+ * <p>Java has no datagram sockets for local addresses, but Netty does. The program {@code systemd-notify} would be
+ * another process, from which systemd accepts messages only if the unit allows it.
  */
 final class Systemd implements AutoCloseable {
 
@@ -86,7 +86,7 @@ final class Systemd implements AutoCloseable {
     }
 
     /**
-     * Reports that clients are served as soon as a request succeeds, which takes a leader. A rolling restart can then
+     * Reports that clients are served as soon as a request succeeds, which requires a leader. A rolling restart can then
      * continue with the next server. From then on, the watchdog hears from this process while it answers requests.
      *
      * @param request sends a request; its future fails if there is no leader
@@ -115,7 +115,7 @@ final class Systemd implements AutoCloseable {
         }
     }
 
-    /** Reports once that this process works, unless it does not. */
+    /** Reports to the watchdog once, if this process works. */
     void feedWatchdog(BooleanSupplier works) {
         if (works.getAsBoolean()) {
             send("WATCHDOG=1");

@@ -15,7 +15,7 @@
  * <tr><td>{@code state}</td><td>what the log entries change: the state machine, with the records of leases, users,
  *     sessions, members and alarms</td></tr>
  * <tr><td>{@code bbolt}, {@code backup}</td><td>etcd's file format, and backups in it</td></tr>
- * <tr><td>{@code kv}</td><td>the way of a request: checks, quota, log or local read</td></tr>
+ * <tr><td>{@code kv}</td><td>the path of a request: checks, quota, log or local read</td></tr>
  * <tr><td>{@code observe}, {@code faults}, {@code config}</td><td>pages and metrics; a clock for tests; settings, flags and
  *     the configuration file</td></tr>
  * <tr><td>{@code members}</td><td>the members, from their first start to their removal</td></tr>

@@ -32,7 +32,7 @@ final class CallLimit {
     private static final String TOO_LARGE =
             "a request is too large; store less in one key, or raise --max-request-bytes on all members";
 
-    /** These have a single response, which can take as long as other clients like. */
+    /** These have a single response, but may wait for other clients indefinitely. */
     private static final Set<String> LONG_REQUESTS = Set.of(
             LockGrpc.getLockMethod().getFullMethodName(),
             ElectionGrpc.getCampaignMethod().getFullMethodName());
@@ -58,26 +58,16 @@ final class CallLimit {
             "too many writes or logins are waiting; use fewer clients, or faster machines");
 
     /** The open calls of one kind. */
-    private static final class Kind {
-        private final String name;
-        private final String flag;
-        private final int max;
-        private final AtomicInteger open = new AtomicInteger();
-
-        Kind(String name, String flag, int max) {
-            this.name = name;
-            this.flag = flag;
-            this.max = max;
-        }
-    }
+    private record Kind(String name, String flag, int max, AtomicInteger open) {}
 
     private final Kind requests;
     private final Kind streams;
     private final LogLimiter limiter = new LogLimiter(System::nanoTime);
 
     CallLimit(ClientLimits limits) {
-        this.requests = new Kind("requests", "--max-waiting-requests", limits.maxWaitingRequests());
-        this.streams = new Kind("streams", "--max-open-streams", limits.maxOpenStreams());
+        this.requests =
+                new Kind("requests", "--max-waiting-requests", limits.maxWaitingRequests(), new AtomicInteger());
+        this.streams = new Kind("streams", "--max-open-streams", limits.maxOpenStreams(), new AtomicInteger());
     }
 
     /** Whether a new call may begin. If so, it counts until {@link #end}. */

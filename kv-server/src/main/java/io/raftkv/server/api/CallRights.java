@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What each call needs when clients need a user. This is the only list of rights for calls. A server with a call that is
- * not in it does not start, so nobody can forget the rights of a new call.
+ * The rights that each call needs if authentication is enabled. This is the only list of rights for calls. A server
+ * with a call that is not in it does not start, so nobody can forget the rights of a new call.
  */
 enum CallRights {
     /** Everybody may make the call. */

@@ -26,19 +26,13 @@ record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers, Class<? exte
 
     static EventLoops create() {
         int workers = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        return Epoll.isAvailable()
-                ? new EventLoops(epoll("accept", 1), epoll("client", workers), EpollServerSocketChannel.class)
-                : new EventLoops(nio("accept", 1), nio("client", workers), NioServerSocketChannel.class);
+        var channelType = Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+        return new EventLoops(group("accept", 1), group("client", workers), channelType);
     }
 
-    private static EventLoopGroup epoll(String name, int threads) {
-        return new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory(name, true), EpollIoHandler.newFactory());
-    }
-
-    private static EventLoopGroup nio(String name, int threads) {
-        return new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+    private static EventLoopGroup group(String name, int threads) {
+        var handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers);
     }
 
     /** Closes all connections and stops the threads. Returns when they have ended, or after a short timeout. */

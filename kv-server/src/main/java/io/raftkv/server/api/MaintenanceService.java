@@ -26,7 +26,6 @@ import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.kv.StoreSize;
 import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.observe.Health;
 import io.raftkv.server.observe.Version;
@@ -75,19 +74,19 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-        Answers.send(replicated.size(), this::status, observer);
+        Answers.send(replicated.readNow(this::status), observer);
     }
 
-    private StatusResponse status(StoreSize size) {
+    private StatusResponse status() {
         var header = store.header();
         RaftStatus status = node.status();
         var response = StatusResponse.newBuilder()
                 .setHeader(header)
                 .setVersion(Version.API)
                 .setStorageVersion(Version.API)
-                .setDbSize(size.bytes())
-                .setDbSizeInUse(size.liveBytes())
-                .setDbSizeQuota(size.quotaBytes())
+                .setDbSize(store.sizeInBytes())
+                .setDbSizeInUse(store.liveSizeInBytes())
+                .setDbSizeQuota(replicated.quotaBytes())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setLeader(status.leader())
                 .setRaftIndex(status.commitIndex())

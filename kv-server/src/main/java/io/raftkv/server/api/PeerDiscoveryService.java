@@ -7,7 +7,6 @@ import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.Enlistment;
 import io.raftkv.server.members.Member;
 import io.raftkv.server.members.MemberDirectory;
-import io.raftkv.server.members.Newcomer;
 import io.raftkv.server.members.Roster;
 import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.proto.MembersAnswer;
@@ -21,6 +20,7 @@ import io.raftkv.server.proto.PeerMember;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -121,22 +121,12 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
 
     @Override
     public void join(NewcomerRequest request, StreamObserver<NewcomerAnswer> observer) {
-        var open = parts;
-        if (open == null) {
-            refuse(observer);
-            return;
-        }
-        send(open.enlistment().join(newcomer(request)), observer);
+        enlist(enlistment -> enlistment.join(request), observer);
     }
 
     @Override
     public void replace(NewcomerRequest request, StreamObserver<NewcomerAnswer> observer) {
-        var open = parts;
-        if (open == null) {
-            refuse(observer);
-            return;
-        }
-        send(open.enlistment().replace(newcomer(request), request.getReplacedId()), observer);
+        enlist(enlistment -> enlistment.replace(request, request.getReplacedId()), observer);
     }
 
     @Override
@@ -163,30 +153,23 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                 observer);
     }
 
-    private void send(CompletableFuture<Enlistment.Answer> answer, StreamObserver<NewcomerAnswer> observer) {
+    private void enlist(
+            Function<Enlistment, CompletableFuture<Enlistment.Answer>> question,
+            StreamObserver<NewcomerAnswer> observer) {
+        var open = parts;
+        if (open == null) {
+            refuse(observer);
+            return;
+        }
         Answers.send(
-                answer,
+                question.apply(open.enlistment()),
                 enlisted -> NewcomerAnswer.newBuilder()
-                        .setOutcome(outcome(enlisted.outcome()))
+                        .setOutcome(enlisted.outcome())
                         .setClusterId(identity.clusterId())
                         .setMemberId(enlisted.id())
                         .addAllMembers(print(enlisted.roster()))
                         .build(),
                 observer);
-    }
-
-    private static NewcomerAnswer.Outcome outcome(Enlistment.Outcome outcome) {
-        return switch (outcome) {
-            case ENLISTED -> NewcomerAnswer.Outcome.ENLISTED;
-            case NO_SUCH_MEMBER -> NewcomerAnswer.Outcome.NO_SUCH_MEMBER;
-            case STARTED_BEFORE -> NewcomerAnswer.Outcome.STARTED_BEFORE;
-            case OTHER_MEMBER -> NewcomerAnswer.Outcome.OTHER_MEMBER;
-        };
-    }
-
-    private static Newcomer newcomer(NewcomerRequest request) {
-        return new Newcomer(
-                request.getName(), request.getPeerUrlsList(), request.getClientUrlsList(), request.getClaim());
     }
 
     private static List<PeerMember> print(Roster roster) {

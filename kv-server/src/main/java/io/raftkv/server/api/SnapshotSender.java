@@ -34,7 +34,7 @@ final class SnapshotSender {
     /** The memory for sorting the store's events, and for a page of small values. */
     private static final long MEMORY_BYTES = 24 << 20;
 
-    /** How often the largest value is in memory: as stored, decoded, and encoded for the file. */
+    /** The number of copies of the largest value in memory: as stored, decoded, and encoded for the file. */
     private static final long COPIES_OF_A_VALUE = 3;
 
     private final MvccStore store;

@@ -23,26 +23,13 @@ import java.util.function.Function;
  * Processes client requests about users and roles, on any member. As with {@link ReplicatedStore}, all methods return
  * immediately, and futures fail with the same exceptions. Thread-safe.
  */
-public final class Accounts {
+public record Accounts(ReplicatedStore replicated, MvccStore store, CommonLevel level, PasswordWorker passwords) {
 
     /** The permission of the role that may do everything: all keys. */
     private static final Permission EVERYTHING = Permission.newBuilder()
             .setPermType(Permission.Type.READWRITE)
             .setRangeEnd(ByteString.copyFrom(new byte[1]))
             .build();
-
-    private final ReplicatedStore replicated;
-    private final MvccStore store;
-    private final CommonLevel level;
-    private final PasswordWorker passwords;
-
-    /** Serves the users and roles of this member's cluster. */
-    public Accounts(ReplicatedStore replicated, MvccStore store, CommonLevel level, PasswordWorker passwords) {
-        this.replicated = replicated;
-        this.store = store;
-        this.level = level;
-        this.passwords = passwords;
-    }
 
     /** Makes a change, for which the caller needs the role root. */
     public CompletableFuture<AuthStatusResponse> change(InternalRequest.Builder request, Caller caller) {

@@ -15,7 +15,9 @@ import java.security.interfaces.EdECPrivateKey;
 import java.security.interfaces.EdECPublicKey;
 import java.util.Set;
 
-/** Signatures with Ed25519 by Java's own algorithm. The one of the token library needs another library. */
+/**
+ * Signatures with Ed25519 by Java's own implementation, because that of the token library needs another library.
+ */
 interface Ed25519 extends JWSProvider {
 
     @Override

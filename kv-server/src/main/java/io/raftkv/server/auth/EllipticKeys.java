@@ -24,7 +24,7 @@ final class EllipticKeys {
     static PublicKey publicKeyOf(ECPrivateKey key) throws GeneralSecurityException {
         var parameters = key.getParams();
         var factory = KeyFactory.getInstance("EC");
-        // A key agreement multiplies the other side's public key by the own private key, and returns x of the result.
+        // A key agreement multiplies the other side's public key by our private key, and returns x of the result.
         var agreement = KeyAgreement.getInstance("ECDH");
         agreement.init(key);
         agreement.doPhase(factory.generatePublic(new ECPublicKeySpec(parameters.getGenerator(), parameters)), true);

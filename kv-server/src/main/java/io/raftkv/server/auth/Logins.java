@@ -13,33 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Exchanges passwords for tokens, and recognizes the users of tokens. Thread-safe; nothing blocks. */
-public final class Logins {
+/**
+ * Exchanges passwords for tokens, and recognizes the users of tokens. Thread-safe; nothing blocks.
+ *
+ * @param random creates the key of simple tokens, so it must be unpredictable; thread-safe
+ */
+public record Logins(
+        ReplicatedStore replicated, MvccStore store, PasswordWorker passwords, Tokens tokens, RandomGenerator random) {
     private static final int TOKEN_KEY_BYTES = 32;
-
-    private final ReplicatedStore replicated;
-    private final MvccStore store;
-    private final PasswordWorker passwords;
-    private final Tokens tokens;
-    private final RandomGenerator random;
-
-    /**
-     * Serves the users of this member's cluster.
-     *
-     * @param random creates the key of simple tokens, so it must be unpredictable; thread-safe
-     */
-    public Logins(
-            ReplicatedStore replicated,
-            MvccStore store,
-            PasswordWorker passwords,
-            Tokens tokens,
-            RandomGenerator random) {
-        this.replicated = replicated;
-        this.store = store;
-        this.passwords = passwords;
-        this.tokens = tokens;
-        this.random = random;
-    }
 
     /** Checks a password. Completes with a token that proves the user's identity to all members. */
     public CompletableFuture<String> authenticate(String name, String password) {

@@ -1,6 +1,5 @@
 /**
- * Backups in etcd's format: a database of {@link io.raftkv.server.bbolt} with etcd's buckets, and its SHA-256 digest
- * behind it. So etcd's tools accept the backups of this server, and this server those of an etcd.
+ * Backups in etcd's format: a database of {@link io.raftkv.server.bbolt} with etcd's buckets, followed by its SHA-256 digest. So etcd's tools accept the backups of this server, and this server those of an etcd.
  *
  * <table>
  * <caption>The buckets</caption>

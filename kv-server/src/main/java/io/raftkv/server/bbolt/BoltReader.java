@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a file, whatever its bytes are: it ends with a {@link DamagedFileException} unless the file is a sound database.
- * Needs memory for one page of each level and one entry. For use by one thread.
+ * Reads a file that may contain arbitrary bytes. Throws a {@link DamagedFileException} unless the file is a sound
+ * database. Needs memory for one page of each level and one entry. For use by one thread.
  */
 public final class BoltReader {
     private static final int MAX_KEY_BYTES = 32 << 10;
@@ -38,8 +38,8 @@ public final class BoltReader {
     /**
      * Opens a database, and reads the names of its buckets.
      *
-     * @param length the length of the database; anything behind it in the file is ignored
-     * @param maxValueBytes a larger value is taken for damage
+     * @param length the length of the database; anything after it in the file is ignored
+     * @param maxValueBytes a larger value is treated as damage
      */
     public BoltReader(FileChannel file, long length, int maxValueBytes) throws IOException {
         this.file = file;

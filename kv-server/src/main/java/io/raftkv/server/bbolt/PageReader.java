@@ -62,7 +62,7 @@ final class PageReader {
     boolean isBranch() throws DamagedFileException {
         int type = numbers.getShort(8);
         if (type != Format.BRANCH && type != Format.LEAF) {
-            throw damaged("it has type " + type + ", and is no part of a tree");
+            throw damaged("it has type " + type + ", and is not part of a tree");
         }
         return type == Format.BRANCH;
     }

@@ -51,12 +51,8 @@ public record ClientConnections(
      * @throws StartRefusedException if a value is out of bounds
      */
     public ClientConnections {
-        if (maxConnections < 1) {
-            throw new StartRefusedException("--max-client-connections " + maxConnections + ": must be at least 1");
-        }
-        if (maxStreams < 1) {
-            throw new StartRefusedException("--max-concurrent-streams " + maxStreams + ": must be at least 1");
-        }
+        Flag.requireAtLeastOne("--max-client-connections", maxConnections);
+        Flag.requireAtLeastOne("--max-concurrent-streams", maxStreams);
         if (!pingInterval.isZero() && !pingTimeout.isPositive()) {
             throw new StartRefusedException("--grpc-keepalive-timeout: must be more than 0s");
         }

@@ -1,8 +1,8 @@
 package io.raftkv.server.config;
 
 /**
- * How much all clients together may ask of this server at the same time. What exceeds a limit is refused, so that no client
- * can stop the server.
+ * How much all clients together may ask of this server at the same time. Requests beyond a limit are refused, so
+ * that no client can stop the server.
  *
  * @param maxWaitingRequests the maximum number of requests that wait for their responses
  * @param maxOpenStreams the maximum number of streams, and of clients that wait for a lock
@@ -27,14 +27,8 @@ public record ClientLimits(int maxWaitingRequests, int maxOpenStreams, int maxWa
             throw new StartRefusedException("--max-waiting-requests " + maxWaitingRequests + ": must be between 1 and "
                     + MOST_WAITING_REQUESTS);
         }
-        requireAtLeastOne("--max-open-streams", maxOpenStreams);
-        requireAtLeastOne("--max-watches", maxWatches);
-        requireAtLeastOne("--max-watches-per-connection", maxWatchesPerConnection);
-    }
-
-    private static void requireAtLeastOne(String flag, int value) {
-        if (value < 1) {
-            throw new StartRefusedException(flag + " " + value + ": must be at least 1");
-        }
+        Flag.requireAtLeastOne("--max-open-streams", maxOpenStreams);
+        Flag.requireAtLeastOne("--max-watches", maxWatches);
+        Flag.requireAtLeastOne("--max-watches-per-connection", maxWatchesPerConnection);
     }
 }

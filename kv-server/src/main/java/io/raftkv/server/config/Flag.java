@@ -1,5 +1,8 @@
 package io.raftkv.server.config;
 
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name with leading dashes
  * @param placeholder stands for the value in the help text
- * @param defaultValue the value if the flag is set nowhere, null if that means something else than any value
+ * @param defaultValue the value if the flag is set nowhere, or null if there is no default
  */
 public record Flag(
         String name,
@@ -26,35 +29,60 @@ public record Flag(
         SWITCH
     }
 
-    /** A flag whose description says what happens without it. */
-    static Flag text(String name, String placeholder, String description) {
-        return new Flag(name, Kind.TEXT, placeholder, null, description);
+    /** Refuses the start if the value of a flag is less than 1. */
+    static void requireAtLeastOne(String flag, long value) {
+        if (value < 1) {
+            throw new StartRefusedException(flag + " " + value + ": must be at least 1");
+        }
     }
 
-    static Flag text(String name, String placeholder, String defaultValue, String description) {
-        return new Flag(name, Kind.TEXT, placeholder, defaultValue, withDefault(description, defaultValue));
-    }
+    /** Creates flags, and keeps them in the order of their declarations, which is that of the help text. */
+    static final class Table {
+        private final Map<String, Flag> byName = new LinkedHashMap<>();
 
-    static Flag number(String name, String placeholder, long defaultValue, String description) {
-        var value = Long.toString(defaultValue);
-        return new Flag(name, Kind.NUMBER, placeholder, value, withDefault(description, value));
-    }
+        Map<String, Flag> byName() {
+            return Collections.unmodifiableMap(byName);
+        }
 
-    static Flag duration(String name, String defaultValue, String description) {
-        return new Flag(name, Kind.DURATION, "DURATION", defaultValue, withDefault(description, defaultValue));
-    }
+        void addAll(Table others) {
+            byName.putAll(others.byName);
+        }
 
-    /** A switch that is off by default. */
-    static Flag off(String name, String description) {
-        return new Flag(name, Kind.SWITCH, "", "false", description);
-    }
+        Flag add(Flag flag) {
+            byName.put(flag.name(), flag);
+            return flag;
+        }
 
-    /** A switch that is on by default, and needs a value to be turned off. */
-    static Flag on(String name, String description) {
-        return new Flag(name, Kind.SWITCH, "BOOLEAN", "true", withDefault(description, "true"));
-    }
+        /** A flag whose description says what happens without it. */
+        Flag text(String name, String placeholder, String description) {
+            return add(new Flag(name, Kind.TEXT, placeholder, null, description));
+        }
 
-    private static String withDefault(String description, String defaultValue) {
-        return description + " Default: " + defaultValue;
+        Flag text(String name, String placeholder, String defaultValue, String description) {
+            return add(new Flag(name, Kind.TEXT, placeholder, defaultValue, withDefault(description, defaultValue)));
+        }
+
+        Flag number(String name, String placeholder, long defaultValue, String description) {
+            var value = Long.toString(defaultValue);
+            return add(new Flag(name, Kind.NUMBER, placeholder, value, withDefault(description, value)));
+        }
+
+        Flag duration(String name, String defaultValue, String description) {
+            return add(new Flag(name, Kind.DURATION, "DURATION", defaultValue, withDefault(description, defaultValue)));
+        }
+
+        /** A switch that is off by default. */
+        Flag off(String name, String description) {
+            return add(new Flag(name, Kind.SWITCH, "", "false", description));
+        }
+
+        /** A switch that is on by default, and needs a value to be turned off. */
+        Flag on(String name, String description) {
+            return add(new Flag(name, Kind.SWITCH, "BOOLEAN", "true", withDefault(description, "true")));
+        }
+
+        private static String withDefault(String description, String defaultValue) {
+            return description + " Default: " + defaultValue;
+        }
     }
 }

@@ -59,8 +59,8 @@ public final class FlagDefaults {
     }
 
     /**
-     * Says which settings come from these variables, because they may be meant for an etcd on the same machine; and
-     * which do not, because they may be misspelt. Without their values, which may be passwords.
+     * Logs which of etcd's variables are used, because they may be meant for an etcd on the same machine, and which are
+     * ignored, because they may be misspelt. Omits their values, which may be passwords.
      */
     private static void reportEtcdVariables(Map<String, String> environment, Set<String> flags) {
         var byUse = environment.keySet().stream()

@@ -1,7 +1,6 @@
 package io.raftkv.server.config;
 
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -131,7 +130,7 @@ final class IgnoredFlags {
     private IgnoredFlags() {}
 
     private static Flag text(String name, String reason) {
-        return Flag.text(name, "VALUE", reason);
+        return new Flag(name, Flag.Kind.TEXT, "VALUE", null, reason);
     }
 
     private static Flag toggle(String name, String reason) {
@@ -139,11 +138,9 @@ final class IgnoredFlags {
     }
 
     private static Map<String, Flag> inOrder(Flag... flags) {
-        var byName = new LinkedHashMap<String, Flag>();
-        for (var flag : flags) {
-            byName.put(flag.name(), flag);
-        }
-        return Collections.unmodifiableMap(byName);
+        var table = new Flag.Table();
+        List.of(flags).forEach(table::add);
+        return table.byName();
     }
 
     /** Flags that began with {@code --experimental-} in earlier versions of etcd have the same meaning. */
@@ -152,7 +149,7 @@ final class IgnoredFlags {
     }
 
     /**
-     * Logs a line for each of these flags that is set. Without its value, which may be a password.
+     * Logs a line for each of these flags that is set. Omits its value, which may be a password.
      *
      * @throws StartRefusedException if one of them asks for something that the server would not do
      */

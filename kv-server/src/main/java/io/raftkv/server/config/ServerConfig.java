@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param metricsUrls additional URLs that serve {@code /metrics} and {@code /health}; may be empty
  * @param logLevel the lowest level of logged messages
  * @param faultInjection whether a test can set the server's clock
- * @param upkeep how the size and the soundness of the data are kept in order
+ * @param upkeep the quota, automatic compaction and checks for corruption
  * @param auth how clients prove their identity, if the cluster requires it
  * @param traceFile receives each step of Raft; null for no trace
  */
@@ -52,7 +52,7 @@ public record ServerConfig(
         @Nullable Path traceFile) {
 
     /**
-     * How clients prove their identity. Whether they must is a matter of the cluster, not of its servers' flags.
+     * How clients prove their identity. Whether they must do so is stored in the cluster, and not set by a flag.
      *
      * @param tokens what clients receive for their password; the same on all members
      * @param bcryptCost the cost of hashing a new password; each increment doubles the time
@@ -154,7 +154,7 @@ public record ServerConfig(
      * How quickly the loss of a leader is detected, and how often quiet watches hear from their member.
      *
      * @param heartbeatInterval the maximum time between two messages of a leader
-     * @param electionTimeout how long a follower waits for its leader at least; 5 to 500 heartbeats
+     * @param electionTimeout how long a follower waits for its leader at least; from 5 heartbeats to 50 s
      * @param watchProgressInterval how often a watch without events reports its revision, if the client asked for it
      */
     public record Timers(Duration heartbeatInterval, Duration electionTimeout, Duration watchProgressInterval) {
@@ -221,9 +221,7 @@ public record ServerConfig(
          * @throws StartRefusedException if a value is out of bounds
          */
         public LogKeeping {
-            if (persistEntries < 1) {
-                throw new StartRefusedException("--snapshot-count " + persistEntries + ": must be at least 1");
-            }
+            Flag.requireAtLeastOne("--snapshot-count", persistEntries);
             if (retainedEntries < 0) {
                 throw new StartRefusedException(
                         "--snapshot-catchup-entries " + retainedEntries + ": must not be negative");
@@ -258,21 +256,17 @@ public record ServerConfig(
          * @throws StartRefusedException if a value is out of bounds
          */
         public Limits {
-            if (maxTxnOps < 1) {
-                throw new StartRefusedException("--max-txn-ops " + maxTxnOps + ": must be at least 1");
-            }
+            Flag.requireAtLeastOne("--max-txn-ops", maxTxnOps);
             if (maxRequestBytes < 1 || maxRequestBytes > LARGEST_REQUEST_BYTES) {
                 throw new StartRefusedException("--max-request-bytes " + maxRequestBytes + ": must be between 1 and "
                         + LARGEST_REQUEST_BYTES + " (64 MiB)");
             }
-            if (maxLearners < 1) {
-                throw new StartRefusedException("--max-learners " + maxLearners + ": must be at least 1");
-            }
+            Flag.requireAtLeastOne("--max-learners", maxLearners);
         }
     }
 
     /**
-     * How the size and the soundness of the data are kept in order.
+     * The quota, automatic compaction and checks for corruption.
      *
      * @param quotaBytes the size of the store at which the cluster refuses to store more; 0 or negative for no limit
      * @param retention how much history automatic compaction keeps
@@ -341,7 +335,7 @@ public record ServerConfig(
         requireDifferentPorts(client, peer, metricsUrls);
     }
 
-    /** Certificates without a URL that uses them would be a false promise. */
+    /** Refuses certificates that no URL uses, because the operator would believe that clients use TLS. */
     private static void requireClientScheme(List<Url> clientUrls, List<Url> metricsUrls, ClientSecurity security) {
         boolean hasTls = !(security instanceof ClientSecurity.Plaintext);
         var secured = Stream.concat(clientUrls.stream(), metricsUrls.stream())

@@ -5,238 +5,180 @@ import io.raftkv.server.faults.ClockPage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The server's flags, which have etcd's names. {@link #toConfig} validates their values and derives missing ones. */
 final class ServerFlags {
 
+    private static final Flag.Table FLAGS = new Flag.Table();
+
     private static final Flag NAME =
-            Flag.text("--name", "NAME", "default", "This member's name, as in --initial-cluster.");
+            FLAGS.text("--name", "NAME", "default", "This member's name, as in --initial-cluster.");
     private static final Flag DATA_DIR =
-            Flag.text("--data-dir", "DIR", "The data directory, used by this member only. Default: <name>.data");
-    private static final Flag CLIENT_URLS = Flag.text(
+            FLAGS.text("--data-dir", "DIR", "The data directory, used by this member only. Default: <name>.data");
+    private static final Flag CLIENT_URLS = FLAGS.text(
             "--listen-client-urls",
             "URLS",
             "http://localhost:2379",
             "URLs on which to accept clients, separated by commas.");
-    private static final Flag ADVERTISE_CLIENT_URLS = Flag.text(
-            "--advertise-client-urls",
-            "URLS",
-            "URLs at which clients can reach this member. Default: the same as --listen-client-urls");
-    private static final Flag CLIENT_HTTP_URLS = Flag.text(
+    private static final Flag CLIENT_HTTP_URLS = FLAGS.text(
             "--listen-client-http-urls",
             "URLS",
             "Additional URLs on which to accept clients. Like those of --listen-client-urls, they serve gRPC and HTTP.");
+    private static final Flag ADVERTISE_CLIENT_URLS = FLAGS.text(
+            "--advertise-client-urls",
+            "URLS",
+            "URLs at which clients can reach this member. Default: the same as --listen-client-urls");
     private static final Flag PEER_URLS =
-            Flag.text("--listen-peer-urls", "URLS", "http://localhost:2380", "URLs on which to accept other members.");
-    private static final Flag ADVERTISE_PEER_URLS = Flag.text(
+            FLAGS.text("--listen-peer-urls", "URLS", "http://localhost:2380", "URLs on which to accept other members.");
+    private static final Flag ADVERTISE_PEER_URLS = FLAGS.text(
             "--initial-advertise-peer-urls",
             "URL",
             "URL at which other members can reach this one. Default: the same as --listen-peer-urls");
-    private static final Flag INITIAL_CLUSTER = Flag.text(
+    private static final Flag INITIAL_CLUSTER = FLAGS.text(
             "--initial-cluster",
             "NAME=URL,...",
             "All members of a new cluster, the same on each of them; or this member and some members of an existing"
                     + " cluster. Ignored if the data directory has data. Default: this member alone");
-    private static final Flag INITIAL_CLUSTER_STATE = Flag.text(
+    private static final Flag INITIAL_CLUSTER_STATE = FLAGS.text(
             "--initial-cluster-state",
             "STATE",
             "new",
             "'new': the members of --initial-cluster form a cluster. 'existing': this member was added to an existing"
                     + " cluster (kvctl member add). Ignored if the data directory has data.");
-    private static final Flag INITIAL_CLUSTER_TOKEN = Flag.text(
+    private static final Flag INITIAL_CLUSTER_TOKEN = FLAGS.text(
             "--initial-cluster-token",
             "TOKEN",
             ServerConfig.InitialCluster.DEFAULT_TOKEN,
             "Distinguishes clusters with the same members.");
-    private static final Flag REBUILD = Flag.text(
+    private static final Flag REBUILD = FLAGS.text(
             "--rebuild-from-peers",
             "ID",
             "The id of this server's member (see kvctl member list), if its data is damaged or lost. The other members"
                     + " replace it with a new member, its data is moved aside, and this server starts as the new member."
                     + " Ignored if the data belongs to another member, such as the new one.");
     private static final Flag HEARTBEAT_INTERVAL =
-            Flag.number("--heartbeat-interval", "MS", 100, "How often the leader sends heartbeats, in milliseconds.");
-    private static final Flag ELECTION_TIMEOUT = Flag.number(
+            FLAGS.number("--heartbeat-interval", "MS", 100, "How often the leader sends heartbeats, in milliseconds.");
+    private static final Flag ELECTION_TIMEOUT = FLAGS.number(
             "--election-timeout",
             "MS",
             1000,
             "How long to wait for the leader before starting an election, in milliseconds; at least 5 heartbeats.");
-    private static final Flag WATCH_PROGRESS_INTERVAL = Flag.duration(
+    private static final Flag WATCH_PROGRESS_INTERVAL = FLAGS.duration(
             "--watch-progress-notify-interval",
             "10m",
             "How often a watch without events reports its revision, if the client asked for it; for example 5s or"
                     + " 1m30s.");
     private static final Flag MAX_TXN_OPS =
-            Flag.number("--max-txn-ops", "N", 128, "Maximum number of operations in a transaction.");
+            FLAGS.number("--max-txn-ops", "N", 128, "Maximum number of operations in a transaction.");
     private static final Flag MAX_REQUEST_BYTES =
-            Flag.number("--max-request-bytes", "N", 1572864, "Maximum size of a request, in bytes.");
+            FLAGS.number("--max-request-bytes", "N", 1572864, "Maximum size of a request, in bytes.");
     private static final Flag MAX_LEARNERS =
-            Flag.number("--max-learners", "N", 1, "Maximum number of learners at the same time.");
-    private static final Flag STRICT_RECONFIG_CHECK = Flag.on(
+            FLAGS.number("--max-learners", "N", 1, "Maximum number of learners at the same time.");
+    private static final Flag STRICT_RECONFIG_CHECK = FLAGS.on(
             "--strict-reconfig-check",
             "Refuse to add or remove a member if too few voters would be running afterwards. Without this check, such a"
                     + " change stops the cluster until enough of them run.");
-    private static final Flag SNAPSHOT_COUNT = Flag.number(
+
+    /** The snapshot interval. */
+    private static final Flag SNAPSHOT_COUNT = FLAGS.number(
             "--snapshot-count",
             "N",
             100000,
             "Number of log entries after which the state is made durable and the log is shortened; fewer if the entries"
                     + " are large.");
-    private static final Flag SNAPSHOT_CATCHUP_ENTRIES = Flag.number(
+
+    private static final Flag SNAPSHOT_CATCHUP_ENTRIES = FLAGS.number(
             "--snapshot-catchup-entries", "N", 5000, "Number of log entries to keep for members that lag slightly.");
-    private static final Flag AUTH_TOKEN = Flag.text(
+
+    static {
+        FLAGS.addAll(UpkeepFlags.FLAGS);
+    }
+
+    private static final Flag AUTH_TOKEN = FLAGS.text(
             "--auth-token",
             "KIND",
             "simple",
             "The tokens that clients get for their password, the same on all members: 'simple', or"
                     + " 'jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=10m'.");
-    private static final Flag AUTH_TOKEN_TTL = Flag.number(
+    private static final Flag AUTH_TOKEN_TTL = FLAGS.number(
             "--auth-token-ttl", "SECONDS", 300, "How long a simple token is valid after its last use, in seconds.");
-    private static final Flag BCRYPT_COST = Flag.number(
+    private static final Flag BCRYPT_COST = FLAGS.number(
             "--bcrypt-cost", "N", 10, "The cost of hashing passwords. Each increment doubles the time of a login.");
-    private static final Flag MAX_CONNECTIONS = Flag.number(
+    private static final Flag METRICS_URLS = FLAGS.text(
+            "--listen-metrics-urls",
+            "URLS",
+            "Additional URLs that serve /metrics and /health; the client URLs always do.");
+    private static final Flag JSON = FLAGS.on(
+            "--enable-grpc-gateway", "Also serve the API as JSON over HTTP, at the paths /v3/... of the client URLs.");
+    private static final Flag MAX_CONNECTIONS = FLAGS.number(
             "--max-client-connections",
             "N",
             10_000,
             "Maximum number of connections to the client URLs. Further ones are closed at once.");
-    private static final Flag MAX_STREAMS = Flag.number(
+    private static final Flag MAX_STREAMS = FLAGS.number(
             "--max-concurrent-streams",
             "N",
             Integer.MAX_VALUE,
             "Maximum number of calls at the same time on one gRPC connection. Further ones wait in the client.");
-    private static final Flag MAX_OPEN_STREAMS = Flag.number(
+    private static final Flag MAX_OPEN_STREAMS = FLAGS.number(
             "--max-open-streams",
             "N",
             50_000,
             "Maximum number of open streams, and of clients that wait for a lock. Further ones are refused.");
-    private static final Flag MAX_WAITING_REQUESTS = Flag.number(
+    private static final Flag MAX_WAITING_REQUESTS = FLAGS.number(
             "--max-waiting-requests",
             "N",
             16_384,
             "Maximum number of requests that wait for their responses. Further ones are refused.");
-    private static final Flag MAX_WATCHES = Flag.text(
+    private static final Flag MAX_WATCHES = FLAGS.text(
             "--max-watches",
             "N",
             "Maximum number of watches. Further ones are refused. Default: as many as fit into a sixteenth of the Java"
                     + " heap, about 30000 with 512 MiB");
     private static final Flag MAX_WATCHES_PER_CONNECTION =
-            Flag.number("--max-watches-per-connection", "N", 10_000, "Maximum number of watches on one connection.");
-    private static final Flag MIN_PING_INTERVAL = Flag.duration(
+            FLAGS.number("--max-watches-per-connection", "N", 10_000, "Maximum number of watches on one connection.");
+    private static final Flag MIN_PING_INTERVAL = FLAGS.duration(
             "--grpc-keepalive-min-time",
             "5s",
             "How often clients may check their connection; those that do it more often are disconnected.");
-    private static final Flag PING_INTERVAL = Flag.duration(
+    private static final Flag PING_INTERVAL = FLAGS.duration(
             "--grpc-keepalive-interval", "2h", "How often to check a connection without traffic; 0s for never.");
     private static final Flag PING_TIMEOUT =
-            Flag.duration("--grpc-keepalive-timeout", "20s", "How long a client may take to answer that check.");
-    private static final Flag JSON = Flag.on(
-            "--enable-grpc-gateway", "Also serve the API as JSON over HTTP, at the paths /v3/... of the client URLs.");
-    private static final Flag METRICS_URLS = Flag.text(
-            "--listen-metrics-urls",
-            "URLS",
-            "Additional URLs that serve /metrics and /health; the client URLs always do.");
+            FLAGS.duration("--grpc-keepalive-timeout", "20s", "How long a client may take to answer that check.");
+
+    static {
+        FLAGS.addAll(TlsFlags.FLAGS);
+    }
+
     private static final Flag LOG_LEVEL =
-            Flag.text("--log-level", "LEVEL", "info", "Lowest level of logged messages: debug, info, warn or error.");
-    private static final Flag TRACE_FILE = Flag.text(
+            FLAGS.text("--log-level", "LEVEL", "info", "Lowest level of logged messages: debug, info, warn or error.");
+    private static final Flag TRACE_FILE = FLAGS.text(
             "--trace-file",
             "FILE",
             "Record each step of Raft in this file, which the explorer (raft-core/bin/explorer) plays back. Contains"
                     + " keys and the beginnings of values. Slows the server down. Takes up to 64 MiB; earlier steps are"
                     + " lost.");
-    private static final Flag FAULT_INJECTION = Flag.off(
+    private static final Flag FAULT_INJECTION = FLAGS.off(
             "--enable-fault-injection",
             "For tests only: anyone who can reach a client URL can set this server's clock with POST " + ClockPage.PATH
                     + ".");
 
     /** Read before all others, because it names a file with their values. */
-    static final Flag CONFIG_FILE = Flag.text(
+    static final Flag CONFIG_FILE = FLAGS.text(
             "--config-file", "FILE", "A YAML file with flag names, without leading dashes, and their values.");
 
-    static final Flag VERSION = Flag.off("--version", "Print the version.");
-    static final Flag HELP = Flag.off("--help", "Print this help.");
+    static final Flag VERSION = FLAGS.off("--version", "Print the version.");
+    static final Flag HELP = FLAGS.off("--help", "Print this help.");
 
     /** All flags by name, in the order of the help text. */
-    static final Map<String, Flag> ALL = inOrder(
-            NAME,
-            DATA_DIR,
-            CLIENT_URLS,
-            CLIENT_HTTP_URLS,
-            ADVERTISE_CLIENT_URLS,
-            PEER_URLS,
-            ADVERTISE_PEER_URLS,
-            INITIAL_CLUSTER,
-            INITIAL_CLUSTER_STATE,
-            INITIAL_CLUSTER_TOKEN,
-            REBUILD,
-            HEARTBEAT_INTERVAL,
-            ELECTION_TIMEOUT,
-            WATCH_PROGRESS_INTERVAL,
-            MAX_TXN_OPS,
-            MAX_REQUEST_BYTES,
-            MAX_LEARNERS,
-            STRICT_RECONFIG_CHECK,
-            SNAPSHOT_COUNT,
-            SNAPSHOT_CATCHUP_ENTRIES,
-            UpkeepFlags.QUOTA_BACKEND_BYTES,
-            UpkeepFlags.AUTO_COMPACTION_MODE,
-            UpkeepFlags.AUTO_COMPACTION_RETENTION,
-            UpkeepFlags.CORRUPT_CHECK_TIME,
-            UpkeepFlags.COMPACT_HASH_CHECK,
-            UpkeepFlags.FEATURE_GATES,
-            UpkeepFlags.INITIAL_CORRUPT_CHECK,
-            AUTH_TOKEN,
-            AUTH_TOKEN_TTL,
-            BCRYPT_COST,
-            METRICS_URLS,
-            JSON,
-            MAX_CONNECTIONS,
-            MAX_STREAMS,
-            MAX_OPEN_STREAMS,
-            MAX_WAITING_REQUESTS,
-            MAX_WATCHES,
-            MAX_WATCHES_PER_CONNECTION,
-            MIN_PING_INTERVAL,
-            PING_INTERVAL,
-            PING_TIMEOUT,
-            TlsFlags.CERT_FILE,
-            TlsFlags.KEY_FILE,
-            TlsFlags.TRUSTED_CA_FILE,
-            TlsFlags.CLIENT_CERT_AUTH,
-            TlsFlags.CLIENT_CRL_FILE,
-            TlsFlags.CLIENT_CERT_ALLOWED_HOSTNAME,
-            TlsFlags.AUTO_TLS,
-            TlsFlags.SELF_SIGNED_CERT_VALIDITY,
-            TlsFlags.PEER_CERT_FILE,
-            TlsFlags.PEER_KEY_FILE,
-            TlsFlags.PEER_TRUSTED_CA_FILE,
-            TlsFlags.PEER_CLIENT_CERT_AUTH,
-            TlsFlags.PEER_AUTO_TLS,
-            TlsFlags.TLS_MIN_VERSION,
-            TlsFlags.TLS_MAX_VERSION,
-            TlsFlags.CIPHER_SUITES,
-            LOG_LEVEL,
-            TRACE_FILE,
-            FAULT_INJECTION,
-            CONFIG_FILE,
-            VERSION,
-            HELP);
+    static final Map<String, Flag> ALL = FLAGS.byName();
 
     private final FlagValues values;
 
     ServerFlags(FlagValues values) {
         this.values = values;
-    }
-
-    private static Map<String, Flag> inOrder(Flag... flags) {
-        var byName = new LinkedHashMap<String, Flag>();
-        for (var flag : flags) {
-            byName.put(flag.name(), flag);
-        }
-        return Collections.unmodifiableMap(byName);
     }
 
     /**

@@ -13,56 +13,57 @@ import org.jspecify.annotations.Nullable;
 
 /** The flags for TLS. */
 public final class TlsFlags {
+    static final Flag.Table FLAGS = new Flag.Table();
 
-    public static final Flag CERT_FILE = Flag.text(
+    public static final Flag CERT_FILE = FLAGS.text(
             "--cert-file",
             "FILE",
             "The server's certificate for clients, in PEM. Required for https:// client and metrics URLs.");
     public static final Flag KEY_FILE =
-            Flag.text("--key-file", "FILE", "The private key of that certificate, in PEM without a password.");
-    static final Flag TRUSTED_CA_FILE = Flag.text(
+            FLAGS.text("--key-file", "FILE", "The private key of that certificate, in PEM without a password.");
+    static final Flag TRUSTED_CA_FILE = FLAGS.text(
             "--trusted-ca-file",
             "FILE",
             "The certificate authorities that sign the clients' certificates, in PEM. With it, clients need a"
                     + " certificate.");
-    static final Flag CLIENT_CERT_AUTH = Flag.off(
+    static final Flag CLIENT_CERT_AUTH = FLAGS.off(
             "--client-cert-auth",
             "Require a certificate from clients, whose common name is the name of their user. Needs"
                     + " --trusted-ca-file.");
-    static final Flag CLIENT_CRL_FILE = Flag.text(
+    static final Flag CLIENT_CRL_FILE = FLAGS.text(
             "--client-crl-file", "FILE", "Revoked certificates of clients, as a certificate revocation list.");
-    static final Flag CLIENT_CERT_ALLOWED_HOSTNAME = Flag.text(
+    static final Flag CLIENT_CERT_ALLOWED_HOSTNAME = FLAGS.text(
             "--client-cert-allowed-hostname",
             "NAME,...",
             "Accept only clients whose certificate is valid for one of these names or addresses.");
-    public static final Flag AUTO_TLS = Flag.off(
+    public static final Flag AUTO_TLS = FLAGS.off(
             "--auto-tls",
             "Use a self-signed certificate for clients, if --cert-file is not set. The server creates it in the data"
                     + " directory.");
-    static final Flag SELF_SIGNED_CERT_VALIDITY = Flag.number(
+    static final Flag SELF_SIGNED_CERT_VALIDITY = FLAGS.number(
             "--self-signed-cert-validity", "YEARS", 1, "For how long the certificate of --auto-tls is valid.");
-    public static final Flag PEER_CERT_FILE = Flag.text(
+    public static final Flag PEER_CERT_FILE = FLAGS.text(
             "--peer-cert-file",
             "FILE",
             "This member's certificate for connections between members, in PEM. With it, these connections are secured by"
                     + " TLS, and all peer URLs are https://.");
     public static final Flag PEER_KEY_FILE =
-            Flag.text("--peer-key-file", "FILE", "The private key of that certificate, in PEM without a password.");
-    static final Flag PEER_TRUSTED_CA_FILE = Flag.text(
+            FLAGS.text("--peer-key-file", "FILE", "The private key of that certificate, in PEM without a password.");
+    static final Flag PEER_TRUSTED_CA_FILE = FLAGS.text(
             "--peer-trusted-ca-file",
             "FILE",
             "The certificate authorities that sign the members' certificates, in PEM.");
     static final Flag PEER_CLIENT_CERT_AUTH =
-            Flag.off("--peer-client-cert-auth", "Require a certificate from members that connect to this one, too.");
-    static final Flag PEER_AUTO_TLS = Flag.off(
+            FLAGS.off("--peer-client-cert-auth", "Require a certificate from members that connect to this one, too.");
+    static final Flag PEER_AUTO_TLS = FLAGS.off(
             "--peer-auto-tls",
             "Encrypt connections between members without certificates, if --peer-cert-file is not set. Anyone who can"
                     + " reach a peer URL can still pose as a member.");
-    static final Flag TLS_MIN_VERSION = Flag.text(
+    static final Flag TLS_MIN_VERSION = FLAGS.text(
             "--tls-min-version", "VERSION", "TLS1.2", "The lowest accepted version of TLS: TLS1.2 or TLS1.3.");
-    static final Flag TLS_MAX_VERSION = Flag.text(
+    static final Flag TLS_MAX_VERSION = FLAGS.text(
             "--tls-max-version", "VERSION", "TLS1.3", "The highest accepted version of TLS: TLS1.2 or TLS1.3.");
-    static final Flag CIPHER_SUITES = Flag.text(
+    static final Flag CIPHER_SUITES = FLAGS.text(
             "--cipher-suites",
             "NAME,...",
             "The accepted cipher suites of TLS. If no suite of TLS 1.3 is among them, that version uses its own."
@@ -216,10 +217,9 @@ public final class TlsFlags {
         }
     }
 
-    /** An empty value is the same as none, as in etcd. */
     private @Nullable Path pathOrNull(Flag flag) {
         var text = values.textOrNull(flag);
-        return text == null || text.isEmpty() ? null : Path.of(text);
+        return text == null ? null : Path.of(text);
     }
 
     private List<String> list(Flag flag) {

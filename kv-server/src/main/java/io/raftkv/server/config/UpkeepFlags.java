@@ -2,42 +2,43 @@ package io.raftkv.server.config;
 
 import java.time.Duration;
 
-/** The flags that keep the size and the soundness of the data in order. */
+/** The flags that limit the size of the data and check it for corruption. */
 final class UpkeepFlags {
+    static final Flag.Table FLAGS = new Flag.Table();
 
-    static final Flag QUOTA_BACKEND_BYTES = Flag.number(
+    static final Flag QUOTA_BACKEND_BYTES = FLAGS.number(
             "--quota-backend-bytes",
             "N",
             0,
             "Size of a member's store, in bytes, at which the cluster raises the alarm NOSPACE and refuses to store more."
                     + " 0 means no limit but the free space of the disk.");
-    static final Flag AUTO_COMPACTION_MODE = Flag.text(
+    static final Flag AUTO_COMPACTION_MODE = FLAGS.text(
             "--auto-compaction-mode",
             "MODE",
             "periodic",
             "'periodic': automatic compaction keeps the history of a period. 'revision': it keeps a number of revisions.");
-    static final Flag AUTO_COMPACTION_RETENTION = Flag.text(
+    static final Flag AUTO_COMPACTION_RETENTION = FLAGS.text(
             "--auto-compaction-retention",
             "LENGTH",
             "0",
             "How much history automatic compaction keeps: hours, or a duration such as 5m; or the number of revisions. 0"
                     + " means no automatic compaction.");
-    static final Flag CORRUPT_CHECK_TIME = Flag.duration(
+    static final Flag CORRUPT_CHECK_TIME = FLAGS.duration(
             "--corrupt-check-time",
             "0s",
             "How often the leader compares the members' data, for example 12h; 0s means never. If a member differs, the"
                     + " cluster raises the alarm CORRUPT and refuses all writes. Each check reads the entire store.");
-    static final Flag COMPACT_HASH_CHECK = Flag.off(
+    static final Flag COMPACT_HASH_CHECK = FLAGS.off(
             "--compact-hash-check-enabled",
             "The same as --corrupt-check-time=12h, if that flag is not set. An etcd compares the data at each compaction.");
-    static final Flag FEATURE_GATES = Flag.text(
+    static final Flag FEATURE_GATES = FLAGS.text(
             "--feature-gates",
             "NAME=BOOLEAN,...",
             "InitialCorruptCheck=true: compare this member's data with that of the others before accepting clients, and"
                     + " refuse to start if it differs. CompactHashCheck=true: the same as --compact-hash-check-enabled."
                     + " Other features of etcd are ignored.");
     static final Flag INITIAL_CORRUPT_CHECK =
-            Flag.off("--initial-corrupt-check", "The same as --feature-gates=InitialCorruptCheck=true.");
+            FLAGS.off("--initial-corrupt-check", "The same as --feature-gates=InitialCorruptCheck=true.");
 
     /** The shortest period of automatic compaction. */
     private static final Duration MIN_RETENTION = Duration.ofSeconds(1);

@@ -289,9 +289,9 @@ public final class ReplicatedStore {
         return hash;
     }
 
-    /** The size of this member's store. */
-    public CompletableFuture<StoreSize> size() {
-        return readNow(() -> new StoreSize(store.sizeInBytes(), store.liveSizeInBytes(), quota.bytes()));
+    /** The maximum size of this member's store, in bytes; 0 if there is none. */
+    public long quotaBytes() {
+        return quota.bytes();
     }
 
     /** Stores the attributes of a member on all members. */

@@ -52,7 +52,7 @@ public final class SpaceQuota {
         return bytes > 0 && measure() >= bytes;
     }
 
-    /** Whether the store can take a request that needs this much space. */
+    /** Whether the store can accept a request that needs this much space. */
     boolean admits(long needed) {
         return bytes == 0 || needed == 0 || estimate.addAndGet(needed) < bytes || measure() + needed < bytes;
     }

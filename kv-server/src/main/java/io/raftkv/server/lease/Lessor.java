@@ -126,8 +126,8 @@ public final class Lessor implements LeaseListener, AutoCloseable {
     }
 
     /**
-     * The clock was set back for a new leader. No lease gains more than its full time by that, or several changes of
-     * leader in a row would keep it for much longer.
+     * Limits each lease to its full time after the clock was set back for a new leader. Otherwise, several changes of
+     * leader in a row would extend it much further.
      */
     private void limitToFullTime() {
         for (Counted counted : List.copyOf(byEnd)) {

@@ -19,11 +19,11 @@ final class Announcements {
 
     /** How long the suggested commands wait for a server, as flags that each begin with a space. */
     enum Patience {
-        /** As long as the commands do by themselves. */
+        /** The default timeouts of the commands. */
         ORDINARY("", ""),
         /**
-         * For servers in a debugger. The clocks of clients go on at a breakpoint: the time for the command runs out, and
-         * {@code etcdctl} drops a connection whose probes are not answered.
+         * For servers in a debugger. The clocks of clients keep running at a breakpoint: the time for the command runs out,
+         * and {@code etcdctl} drops a connection whose probes are not answered.
          */
         OF_A_DEBUGGER(" --command-timeout=1h", " --keepalive-timeout=1h");
 

@@ -1,15 +1,14 @@
 package io.raftkv.server.localcluster;
 
-import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.KvServer;
-import io.raftkv.server.config.InitialMember;
-import io.raftkv.server.config.LogLevel;
+import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
-import io.raftkv.server.config.Url;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InProcessCluster implements AutoCloseable {
 
-    private static final ServerConfig.Timers TIMERS =
-            new ServerConfig.Timers(Duration.ofMillis(200), Duration.ofSeconds(2));
-    private static final String HOST = "127.0.0.1";
+    private static final List<String> TIMERS = List.of("--heartbeat-interval=200", "--election-timeout=2000");
 
     private final PausableClock clock = PausableClock.start();
     private final List<KvServer> servers = new ArrayList<>();
@@ -62,24 +59,10 @@ final class InProcessCluster implements AutoCloseable {
     }
 
     private static ServerConfig config(LocalMember member, List<LocalMember> all, Path clusterDir) {
-        var client = List.of(new Url(HOST, member.clientPort()));
-        var peer = List.of(new Url(HOST, member.peerPort()));
-        var initial = all.stream()
-                .map(each -> new InitialMember(each.name(), new Url(HOST, each.peerPort())))
-                .toList();
-        return new ServerConfig(
-                member.name(),
-                member.dataDir(clusterDir),
-                new ServerConfig.Urls(client, client),
-                new ServerConfig.Urls(peer, peer),
-                new PeerSecurity.Plaintext(),
-                new ServerConfig.InitialCluster(initial, LocalMember.CLUSTER_TOKEN, ServerConfig.Start.NEW),
-                TIMERS,
-                ServerConfig.Limits.DEFAULTS,
-                ServerConfig.LogKeeping.DEFAULTS,
-                List.of(),
-                LogLevel.INFO,
-                ServerConfig.FaultInjection.DISABLED);
+        var flags = new ArrayList<>(member.serverFlags(clusterDir, all));
+        flags.addAll(TIMERS);
+        return ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
+                .orElseThrow();
     }
 
     @Override

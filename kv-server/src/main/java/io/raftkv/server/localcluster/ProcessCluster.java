@@ -11,21 +11,11 @@ import java.time.Duration;
 import java.util.List;
 
 /** Starts and stops the servers of a local cluster as processes, and records them in the cluster's file. */
-final class ProcessCluster {
+record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out) {
 
     static final String DEFAULT_DIRECTORY = "raft-kv.data";
 
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
-
-    private final ClusterFile file;
-    private final ServerLauncher launcher;
-    private final PrintStream out;
-
-    ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out) {
-        this.file = file;
-        this.launcher = launcher;
-        this.out = out;
-    }
 
     /**
      * Starts all servers. Returns when their processes are running, before the servers are ready.

@@ -1,14 +1,10 @@
 package io.raftkv.server.members;
 
 import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 
 /**
@@ -70,18 +66,7 @@ final class ClaimFile {
         while (number == 0) {
             number = random.nextLong();
         }
-        NioDisk.open(directory); // creates it durably
-        var next = directory.resolve(NAME + ".next");
-        Files.writeString(next, Long.toHexString(number) + "\n");
-        force(next, StandardOpenOption.WRITE);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        force(directory, StandardOpenOption.READ);
+        MemberFile.replace(directory, NAME, Long.toHexString(number) + "\n");
         return number;
-    }
-
-    private static void force(Path path, StandardOpenOption access) throws IOException {
-        try (var channel = FileChannel.open(path, access)) {
-            channel.force(true);
-        }
     }
 }

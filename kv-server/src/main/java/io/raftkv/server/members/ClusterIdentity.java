@@ -109,7 +109,7 @@ public record ClusterIdentity(
     }
 
     /**
-     * Where the members are according to this start's flags: this one, and those whose entry in {@code --initial-cluster}
+     * The addresses in this start's flags: of this member, and of the members whose entry in {@code --initial-cluster}
      * has changed since the first start. Members that have moved find each other there.
      */
     public Map<Long, String> addresses(ServerConfig config) {

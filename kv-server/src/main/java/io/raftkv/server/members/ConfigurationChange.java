@@ -11,16 +11,10 @@ import java.util.concurrent.CompletableFuture;
  * Changes the Raft configuration. Waits while another change is in progress, and finds out the outcome of a change
  * whose leader was lost, for example because the change removed the leader.
  */
-final class ConfigurationChange {
+record ConfigurationChange(RaftNode<?> node) {
 
     /** With pauses of 100 ms, about as long as a request may take. */
     private static final int ATTEMPTS = 60;
-
-    private final RaftNode<?> node;
-
-    ConfigurationChange(RaftNode<?> node) {
-        this.node = node;
-    }
 
     /**
      * Makes a change.

@@ -2,6 +2,8 @@ package io.raftkv.server.members;
 
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.proto.MemberAttributes;
+import io.raftkv.server.proto.NewcomerAnswer.Outcome;
+import io.raftkv.server.proto.NewcomerRequest;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -10,19 +12,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Safe for use by any thread; nothing blocks. The futures fail like those of {@link MemberChanges}.
  */
-public final class Enlistment {
-
-    /** The result for a new server. */
-    public enum Outcome {
-        /** The server is now this member. */
-        ENLISTED,
-        /** No member has the server's peer URL. */
-        NO_SUCH_MEMBER,
-        /** The member with this peer URL has already been running, and the server does not have its data. */
-        STARTED_BEFORE,
-        /** The member with this peer URL is not the one to be replaced. */
-        OTHER_MEMBER
-    }
+public record Enlistment(MemberDirectory directory, MemberChanges changes, ReplicatedStore store) {
 
     /**
      * The answer to a new server.
@@ -32,24 +22,13 @@ public final class Enlistment {
      */
     public record Answer(Outcome outcome, long id, Roster roster) {}
 
-    private final MemberDirectory directory;
-    private final MemberChanges changes;
-    private final ReplicatedStore store;
-
-    /** Enlists new servers in this member's cluster. */
-    public Enlistment(MemberDirectory directory, MemberChanges changes, ReplicatedStore store) {
-        this.directory = directory;
-        this.changes = changes;
-        this.store = store;
-    }
-
     /**
      * Finds the added member that a new server is. This is never a voter, because an added member must catch up before
      * it votes.
      */
-    public CompletableFuture<Answer> join(Newcomer newcomer) {
+    public CompletableFuture<Answer> join(NewcomerRequest newcomer) {
         return directory.latest().thenCompose(roster -> {
-            var member = roster.findByPeerUrl(PeerUrls.canonical(newcomer.peerUrls()));
+            var member = roster.findByPeerUrl(PeerUrls.canonical(newcomer.getPeerUrlsList()));
             if (member == null) {
                 return CompletableFuture.completedFuture(new Answer(Outcome.NO_SUCH_MEMBER, 0, roster));
             }
@@ -66,9 +45,9 @@ public final class Enlistment {
      *
      * @param replaced id of the member to replace
      */
-    public CompletableFuture<Answer> replace(Newcomer newcomer, long replaced) {
+    public CompletableFuture<Answer> replace(NewcomerRequest newcomer, long replaced) {
         return directory.latest().thenCompose(roster -> {
-            var there = roster.findByPeerUrl(PeerUrls.canonical(newcomer.peerUrls()));
+            var there = roster.findByPeerUrl(PeerUrls.canonical(newcomer.getPeerUrlsList()));
             if (there == null) {
                 return CompletableFuture.completedFuture(new Answer(Outcome.NO_SUCH_MEMBER, 0, roster));
             }
@@ -77,17 +56,17 @@ public final class Enlistment {
                         ? claim(there.id(), newcomer, roster)
                         : CompletableFuture.completedFuture(new Answer(Outcome.OTHER_MEMBER, there.id(), roster));
             }
-            return changes.replace(newcomer.peerUrls())
+            return changes.replace(newcomer.getPeerUrlsList())
                     .thenCompose(added -> claim(added.member().id(), newcomer, added.roster()));
         });
     }
 
-    private CompletableFuture<Answer> claim(long id, Newcomer newcomer, Roster roster) {
+    private CompletableFuture<Answer> claim(long id, NewcomerRequest newcomer, Roster roster) {
         var attributes = MemberAttributes.newBuilder()
                 .setId(id)
-                .setName(newcomer.name())
-                .addAllClientUrls(newcomer.clientUrls())
-                .setClaim(newcomer.claim())
+                .setName(newcomer.getName())
+                .addAllClientUrls(newcomer.getClientUrlsList())
+                .setClaim(newcomer.getClaim())
                 .build();
         return store.claim(attributes)
                 .thenApply(granted -> granted

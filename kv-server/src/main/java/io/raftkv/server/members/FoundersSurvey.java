@@ -12,21 +12,10 @@ import java.util.concurrent.CompletionStage;
  * Asks the other founders whether they object to this one: because they belong to another cluster, or because this
  * member was removed or has lost its data. The node itself waits until it may vote, see {@link RaftNode#participation};
  * this survey tells the operator why it never will.
+ *
+ * @param others all founders except this one
  */
-public final class FoundersSurvey {
-
-    private final ServerConfig config;
-    private final PeerClient peers;
-    private final ClusterIdentity identity;
-    private final Collection<Url> others;
-
-    /** @param others all founders except this one */
-    FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdentity identity, Collection<Url> others) {
-        this.config = config;
-        this.peers = peers;
-        this.identity = identity;
-        this.others = others;
-    }
+public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdentity identity, Collection<Url> others) {
 
     /**
      * Asks once.

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Transfers the leadership to another voter before this server stops. The cluster then does not have to wait for an
  * election timeout, and open requests still get a response.
  */
-public final class Handover {
+public record Handover(RaftNode<?> node, LongSupplier clock, Duration electionTimeout) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
@@ -26,16 +26,6 @@ public final class Handover {
      * flight.
      */
     private static final long MAX_LAG_ENTRIES = 10_000;
-
-    private final RaftNode<?> node;
-    private final LongSupplier clock;
-    private final Duration electionTimeout;
-
-    public Handover(RaftNode<?> node, LongSupplier clock, Duration electionTimeout) {
-        this.node = node;
-        this.clock = clock;
-        this.electionTimeout = electionTimeout;
-    }
 
     /**
      * Transfers the leadership if this server leads and another voter can take over. Blocks for at most an election

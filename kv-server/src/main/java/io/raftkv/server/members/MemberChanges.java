@@ -17,8 +17,20 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Safe for use by any thread; nothing blocks. The futures fail with a {@link MemberException}, or with a {@link
  * io.raftkv.raft.node.RaftException} if the cluster could not make the change.
+ *
+ * @param ids creates the ids of new members
+ * @param maxLearners the maximum number of learners, not counting members that will vote as soon as they have
+ *     caught up
+ * @param safety whether adding or removing a member is refused if too few voters would be running afterwards. The
+ *     other changes are always checked
  */
-public final class MemberChanges {
+public record MemberChanges(
+        RaftNode<?> node,
+        MemberDirectory directory,
+        ReplicatedStore store,
+        MemberIds ids,
+        int maxLearners,
+        MembershipChange.Safety safety) {
 
     /**
      * The time between the announcement of a removal and the removal itself. The member uses it to finish open
@@ -33,37 +45,6 @@ public final class MemberChanges {
      * @param roster all members
      */
     public record Added(Member member, Roster roster) {}
-
-    private final RaftNode<?> node;
-    private final MemberDirectory directory;
-    private final ReplicatedStore store;
-    private final MemberIds ids;
-    private final int maxLearners;
-    private final MembershipChange.Safety safety;
-
-    /**
-     * Changes the members of this node's cluster.
-     *
-     * @param ids creates the ids of new members
-     * @param maxLearners the maximum number of learners, not counting members that will vote as soon as they have
-     *     caught up
-     * @param safety whether adding or removing a member is refused if too few voters would be running afterwards. The
-     *     other changes are always checked
-     */
-    public MemberChanges(
-            RaftNode<?> node,
-            MemberDirectory directory,
-            ReplicatedStore store,
-            MemberIds ids,
-            int maxLearners,
-            MembershipChange.Safety safety) {
-        this.node = node;
-        this.directory = directory;
-        this.store = store;
-        this.ids = ids;
-        this.maxLearners = maxLearners;
-        this.safety = safety;
-    }
 
     /**
      * Adds a member.

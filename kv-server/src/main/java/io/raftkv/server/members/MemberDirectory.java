@@ -6,23 +6,12 @@ import io.raftkv.server.kv.ReplicatedStore;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Provides the list of members. Safe for use by any thread; nothing blocks. */
-public final class MemberDirectory {
-
-    private final RaftNode<?> node;
-    private final ReplicatedStore store;
-    private final Map<Long, String> founderNames;
-
-    /**
-     * The members as this one knows them.
-     *
-     * @param founderNames the known names of the members that formed the cluster
-     */
-    public MemberDirectory(RaftNode<?> node, ReplicatedStore store, Map<Long, String> founderNames) {
-        this.node = node;
-        this.store = store;
-        this.founderNames = Map.copyOf(founderNames);
-    }
+/**
+ * Provides the list of members. Safe for use by any thread; nothing blocks.
+ *
+ * @param founderNames the known names of the members that formed the cluster
+ */
+public record MemberDirectory(RaftNode<?> node, ReplicatedStore store, Map<Long, String> founderNames) {
 
     /** The members according to everything committed before this call. Fails like {@link RaftNode#read()}. */
     public CompletableFuture<Roster> latest() {

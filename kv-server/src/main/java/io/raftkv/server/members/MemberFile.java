@@ -30,7 +30,7 @@ import org.yaml.snakeyaml.error.YAMLException;
  */
 final class MemberFile {
 
-    /** How far this server has come. */
+    /** The stage of the first start. */
     enum Progress {
         /** The server knows which member it is, but has no other data yet. */
         ENLISTED,
@@ -103,12 +103,7 @@ final class MemberFile {
      */
     void write(Content content) {
         try {
-            NioDisk.open(directory); // creates it durably
-            var next = directory.resolve(NAME + ".next");
-            Files.writeString(next, print(content));
-            force(next, StandardOpenOption.WRITE);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            force(directory, StandardOpenOption.READ);
+            replace(directory, NAME, print(content));
         } catch (IOException e) {
             throw new StartRefusedException(
                     "data directory " + directory + " cannot be written to: " + FileTrouble.reason(e)
@@ -117,10 +112,15 @@ final class MemberFile {
         }
     }
 
-    private static void force(Path path, StandardOpenOption access) throws IOException {
-        try (var channel = FileChannel.open(path, access)) {
+    /** Replaces a file of the data directory atomically and durably, and creates the directory if necessary. */
+    static void replace(Path directory, String name, String text) throws IOException {
+        var disk = NioDisk.open(directory);
+        var next = Files.writeString(directory.resolve(name + ".next"), text);
+        try (var channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
+        Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        disk.forceDirectory("");
     }
 
     private void refuseLaterFormat(Map<?, ?> fields) {

@@ -7,21 +7,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Ids of members and clusters: 64 bits of a hash, never 0. */
-public final class MemberIds {
-
-    private final long clusterId;
-    private final RandomGenerator random;
-
-    /**
-     * Creates ids for new members of a cluster.
-     *
-     * @param random must be safe for use by several threads
-     */
-    public MemberIds(long clusterId, RandomGenerator random) {
-        this.clusterId = clusterId;
-        this.random = random;
-    }
+/**
+ * Ids of members and clusters: 64 bits of a hash, never 0.
+ *
+ * @param random must be safe for use by several threads
+ */
+public record MemberIds(long clusterId, RandomGenerator random) {
 
     /**
      * The first 8 bytes of a SHA-256. Each part is hashed with its length, so different lists never produce the same

@@ -22,13 +22,16 @@ public record KvHash(int hash, long compactedRevision, long revision) {
     private static final int CRC_AT = LENGTH_AT + Long.BYTES;
 
     /**
-     * Hashes all events between the two revisions and, like etcd, those older ones that a read at {@code revision} finds.
-     * Reads the versions in the order of their keys, which is much faster, and then arranges their checksums in the order
-     * of the revisions.
+     * Hashes all events from the compacted revision to the asked one, 0 for the current one, and, like etcd, those
+     * older events that a read at that revision finds. Reads the versions in the order of their keys, which is much
+     * faster, and then arranges their checksums in the order of the revisions.
      *
-     * @throws KvException if there are so many that the disk has too little space to sort their checksums
+     * @throws KvException if the revision cannot be read, or the disk has too little space to sort the checksums
      */
-    public static KvHash of(OrderedStore store, Cursor keys, long revision, long compactedRevision) throws KvException {
+    public static KvHash of(OrderedStore store, Cursor keys, long asked, StoreState state) throws KvException {
+        long compactedRevision = state.compactedRevision();
+        RangeReader.checkRevision(asked, state.revision(), compactedRevision);
+        long revision = asked <= 0 ? state.revision() : asked;
         try (var checksums = new ExternalSort(store, SORT_BYTES)) {
             boolean isEmpty = true;
             byte[] before = null;

@@ -11,7 +11,7 @@ import io.raftkv.server.store.Space;
  * @param sub the number of the event within that revision, from 0
  */
 public record Revision(long main, int sub) {
-    /** Higher revisions in a backup are taken for damage, so that no later one can overflow. */
+    /** Higher revisions in a backup are treated as damage, so that no later one can overflow. */
     public static final long MAX_MAIN = 1L << 60;
 
     public static final int ENCODED_BYTES = Long.BYTES + Integer.BYTES;

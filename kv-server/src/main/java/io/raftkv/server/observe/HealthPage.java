@@ -10,24 +10,13 @@ import java.util.concurrent.CompletionStage;
  * 503. {@code ?serializable=true} checks only this member, for probes that restart broken members, because a lost
  * majority is not a reason to restart one. {@code ?exclude=NOSPACE} and {@code
  * ?exclude=CORRUPT} skip the alarms of these names.
+ *
+ * @param patience how long the check may take before the member counts as unhealthy
  */
-public final class HealthPage implements HttpPage {
+public record HealthPage(HealthCheck check, Duration patience) implements HttpPage {
 
     private static final int OK = 200;
     private static final int SERVICE_UNAVAILABLE = 503;
-
-    private final HealthCheck check;
-    private final Duration patience;
-
-    /**
-     * A page that runs {@code check} for each request.
-     *
-     * @param patience how long the check may take before the member counts as unhealthy
-     */
-    public HealthPage(HealthCheck check, Duration patience) {
-        this.check = check;
-        this.patience = patience;
-    }
 
     @Override
     public CompletionStage<HttpAnswer> answer(String query) {

@@ -11,7 +11,7 @@ public final class HttpEndpoints {
 
     /**
      * The paths that stand for the server itself. Load balancers such as HAProxy ask for the options of one of them, and
-     * take a server for dead that refuses.
+     * consider the server dead if it refuses.
      */
     private static final Set<String> SERVER = Set.of("/", "*");
 

@@ -4,17 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /metrics}: all meters, in the text format of Prometheus. */
-public final class MetricsPage implements HttpPage {
+public record MetricsPage(Meters meters) implements HttpPage {
 
     private static final int OK = 200;
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
-
-    private final Meters meters;
-
-    /** A page for these meters. */
-    public MetricsPage(Meters meters) {
-        this.meters = meters;
-    }
 
     /** Collects the values on another thread, because there are many and network threads must not block. */
     @Override

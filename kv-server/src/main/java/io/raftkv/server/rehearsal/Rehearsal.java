@@ -18,31 +18,21 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What the JVM observes before it makes the archive for the next starts: one of three servers under load, and then a server
- * with TLS. From the load, a JVM 25 or later learns how a busy server uses its methods, so that it compiles them sooner
- * and better when the next servers start.
+ * The run that the JVM observes to create its archive for later starts: one of three servers under load, and then a
+ * server with TLS. From the load, a JVM 25 or later learns how a busy server uses its methods, so that it compiles
+ * them sooner and better when the next servers start.
  *
- * <p>The other two servers and the clients run in a {@linkplain RehearsalPartners second process}, because the JVM would
- * otherwise learn how all of them together use their methods, which makes slower code. TLS comes last for the same reason.
+ * <p>The other two servers and the clients run in a {@linkplain RehearsalPartners second process}, because the JVM
+ * would otherwise learn how all of them together use their methods, which makes slower code. TLS comes last for the
+ * same reason.
+ *
+ * @param directory an existing directory for the data
+ * @param load how long the server is under load, but at least until it has answered; if zero, there is none
  */
-public final class Rehearsal {
+public record Rehearsal(Path directory, Duration load) {
 
     private static final int SERVERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);
-
-    private final Path directory;
-    private final Duration load;
-
-    /**
-     * A rehearsal that has not begun.
-     *
-     * @param directory an existing directory for the data
-     * @param load how long the server is under load, but at least until it has answered; if zero, there is none
-     */
-    Rehearsal(Path directory, Duration load) {
-        this.directory = directory;
-        this.load = load;
-    }
 
     /**
      * Runs a rehearsal and ends the JVM, after a minute at the latest.

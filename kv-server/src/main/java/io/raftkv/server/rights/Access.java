@@ -181,7 +181,9 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
         }
     }
 
-    /** Requires the rights for both branches. Otherwise, the choice of the branch would tell the result of a compare. */
+    /**
+     * Requires the rights for both branches. Otherwise, the choice of the branch would reveal the result of a compare.
+     */
     public void require(TxnRequest request) throws KvException {
         requireUser();
         for (Compare compare : request.getCompareList()) {

@@ -14,7 +14,7 @@ public record Caller(String user, long revision, Kind kind) {
     /** The kinds of callers. */
     public enum Kind {
         CLIENT,
-        /** A client whose token is invalid. It may only learn that. */
+        /** A client whose token is invalid. Its requests are refused with that reason. */
         CLIENT_WITH_INVALID_TOKEN,
         /** A member of the cluster, which needs no rights. */
         MEMBER

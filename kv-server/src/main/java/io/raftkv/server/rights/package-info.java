@@ -1,5 +1,5 @@
 /**
- * Users, roles, and the decision who may do what.
+ * Users, roles, and the checks of their rights.
  *
  * <p>They are part of the replicated state, like keys: log entries change them, and snapshots contain them. An {@link
  * io.raftkv.server.rights.AuthState} is this state at one time. A write is checked when it is applied, against the state

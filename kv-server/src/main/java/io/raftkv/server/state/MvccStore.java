@@ -132,12 +132,7 @@ public final class MvccStore {
         store.flush();
     }
 
-    /**
-     * Creates a snapshot of the state at some time during this call, with at least one applied entry. Reads and writes
-     * continue meanwhile. Close the snapshot after it was sent.
-     *
-     * @param id the random id of the snapshot
-     */
+    /** A snapshot for another member, with at least one applied entry; see {@link OrderedStore#snapshot}. */
     public Snapshot snapshot(long id) {
         return store.snapshot(id, frozen -> StoreState.of(frozen).appliedIndex());
     }
@@ -340,13 +335,8 @@ public final class MvccStore {
         }
     }
 
-    /** Answers a read-only Txn from the committed state; see {@link TxnRoute}. */
-    public TxnResponse readOnlyTxn(TxnRequest request) throws KvException {
-        return readOnlyTxn(request, Caller.MEMBER, AnswerRoom.UNLIMITED);
-    }
-
     /**
-     * Like {@link #readOnlyTxn(TxnRequest)}.
+     * Answers a read-only Txn from the committed state; see {@link TxnRoute}.
      *
      * @param caller needs the right to read the keys of both branches, in the state that is read
      * @param room limits the memory; a response that does not fit is refused
@@ -373,10 +363,8 @@ public final class MvccStore {
             var all = LeaseRecords.all(view);
             var access = access(view, StoreState.of(view), caller);
             access.requireUser();
-            if (!access.isRoot()) {
-                for (Lease lease : all) {
-                    access.requireReadOfLease(lease.id());
-                }
+            for (Lease lease : all) {
+                access.requireReadOfLease(lease.id());
             }
             return all;
         }
@@ -457,9 +445,7 @@ public final class MvccStore {
     public KvHash hash(long revision) throws KvException {
         try (var view = store.view();
                 var keys = view.cursor(Space.KEYS)) {
-            var now = StoreState.of(view);
-            RangeReader.checkRevision(revision, now.revision(), now.compactedRevision());
-            return KvHash.of(store, keys, revision <= 0 ? now.revision() : revision, now.compactedRevision());
+            return KvHash.of(store, keys, revision, StoreState.of(view));
         }
     }
 

@@ -16,8 +16,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Says what the requests in the log do, such as {@code put greeting hello}. Keys and values are shortened, and what is not
- * printable is escaped. Of other requests, only the kind is named, so passwords and their hashes never appear.
+ * Says what the requests in the log do, such as {@code put greeting hello}. Keys and values are shortened, and
+ * unprintable characters are escaped. Of other requests, only the kind is named, so passwords and their hashes
+ * never appear.
  */
 public final class RequestText implements CommandText {
 
@@ -109,7 +110,7 @@ public final class RequestText implements CommandText {
         return isOneWord ? word.toString() : "\"" + word + "\"";
     }
 
-    /** Whether a character is seen, and changes nothing else: some would reverse the text after them. */
+    /** Whether a character is visible and has no side effect, such as reversing the text after it. */
     private static boolean isPrintable(int character) {
         return switch (Character.getType(character)) {
             case Character.CONTROL,

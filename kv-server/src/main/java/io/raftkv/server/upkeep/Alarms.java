@@ -17,18 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * Lists, raises and clears the alarms of the cluster, on any member. All methods return immediately. Futures fail
  * as those of {@link ReplicatedStore} do.
  */
-public final class Alarms {
-
-    private final ReplicatedStore replicated;
-    private final MvccStore store;
-    private final CommonLevel level;
-
-    /** The alarms of this member's cluster. */
-    public Alarms(ReplicatedStore replicated, MvccStore store, CommonLevel level) {
-        this.replicated = replicated;
-        this.store = store;
-        this.level = level;
-    }
+public record Alarms(ReplicatedStore replicated, MvccStore store, CommonLevel level) {
 
     /** Registers a gauge for each kind of alarm. */
     public void register(MeterRegistry registry) {

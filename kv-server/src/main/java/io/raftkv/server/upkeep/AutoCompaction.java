@@ -29,7 +29,7 @@ public final class AutoCompaction implements LoopBody {
     /** How often a store that keeps a number of revisions is compacted. */
     private static final long REVISIONS_EVERY_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** How often a period is divided to record revisions. */
+    /** The number of revisions that are recorded in each interval. */
     private static final int SAMPLES = 10;
 
     /** The revision of the store at some time. */

@@ -18,16 +18,9 @@ import org.slf4j.LoggerFactory;
  * Metrics of this member's disk use and free space. The file system is asked each time, because metrics are read only
  * every few seconds. A value that cannot be read is NaN. Safe for use by any thread.
  */
-public final class DiskUse {
+public record DiskUse(Path dataDir) {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskUse.class);
-
-    private final Path dataDir;
-
-    /** Measures a data directory. */
-    public DiskUse(Path dataDir) {
-        this.dataDir = dataDir;
-    }
 
     /**
      * Registers the gauges.

@@ -12,19 +12,11 @@ import org.slf4j.LoggerFactory;
  * Checks the disk once a second. The store then leaves the remaining space to the log, and if the log itself has filled
  * the disk, it is shortened before anyone has to delete data.
  */
-public final class FreeSpaceWatch implements LoopBody {
+public record FreeSpaceWatch(RocksStore store, RaftNode<?> node) implements LoopBody {
 
     private static final Logger LOG = LoggerFactory.getLogger(FreeSpaceWatch.class);
 
     private static final long EVERY_NANOS = Duration.ofSeconds(1).toNanos();
-
-    private final RocksStore store;
-    private final RaftNode<?> node;
-
-    public FreeSpaceWatch(RocksStore store, RaftNode<?> node) {
-        this.store = store;
-        this.node = node;
-    }
 
     @Override
     public long run(long now) {

@@ -8,7 +8,7 @@ import io.raftkv.server.state.MvccStore;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A member is healthy if it knows a leader, can read linearizably, which takes a majority, and has disk space for
+ * A member is healthy if it knows a leader, can read linearizably, which requires a majority, and has disk space for
  * writes. A full disk or an alarm is not a reason to restart the member, so {@link
  * #local} ignores them.
  */

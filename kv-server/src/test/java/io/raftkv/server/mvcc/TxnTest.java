@@ -16,6 +16,7 @@ import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.Compare.CompareResult;
 import io.raftkv.client.proto.etcdserverpb.Compare.CompareTarget;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
+import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.TxnRoute;
 import io.raftkv.server.store.Space;
 import org.junit.jupiter.api.Test;
@@ -171,7 +172,7 @@ class TxnTest {
                         compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(1))
                 .addSuccess(op(get("a")))
                 .build();
-        var answer = store.store.readOnlyTxn(request);
+        var answer = store.store.readOnlyTxn(request, Caller.MEMBER, AnswerRoom.UNLIMITED);
         assertThat(answer.getSucceeded()).isTrue();
         assertThat(answer.getHeader().getRevision()).isEqualTo(2);
         assertThat(answer.getResponses(0).getResponseRange().getKvs(0)).isEqualTo(pair("a", "1", 2, 2, 1));

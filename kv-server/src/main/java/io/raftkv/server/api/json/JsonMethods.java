@@ -89,7 +89,7 @@ public final class JsonMethods {
         });
     }
 
-    /** Whether a request to this URI is one for a method, which may not exist. */
+    /** Whether this URI has the prefix of the JSON interface, even if it names no method. */
     static boolean areAt(String uri) {
         return PREFIXES.stream().anyMatch(uri::startsWith);
     }

@@ -33,7 +33,7 @@ final class FullMerge {
     boolean run(RocksDatabase database) {
         database.flush();
         long free = SpaceLimit.freeBytes(database.directory());
-        long needed = LEFT_FREE_BYTES + fileBytes(database);
+        long needed = LEFT_FREE_BYTES + database.sum("rocksdb.total-sst-files-size");
         if (needed > free) {
             needed = LEFT_FREE_BYTES + dataBytes(database);
         }
@@ -58,14 +58,6 @@ final class FullMerge {
         } finally {
             end();
             database.limit().restore(database.directory());
-        }
-    }
-
-    private static long fileBytes(RocksDatabase database) {
-        try {
-            return database.db().getAggregatedLongProperty("rocksdb.total-sst-files-size");
-        } catch (RocksDBException e) {
-            throw database.failed("measure", e);
         }
     }
 

@@ -5,14 +5,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /** A cursor over one column family. It distinguishes the end of the data from a read error. */
-final class RocksCursor implements Cursor {
-    private final RocksDatabase database;
-    private final RocksIterator iterator;
-
-    RocksCursor(RocksDatabase database, RocksIterator iterator) {
-        this.database = database;
-        this.iterator = iterator;
-    }
+record RocksCursor(RocksDatabase database, RocksIterator iterator) implements Cursor {
 
     @Override
     public boolean seek(byte[] key) {

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -57,10 +58,7 @@ final class RocksDatabase {
      * @throws StorageException if the directory is damaged or not writable
      */
     static RocksDatabase open(Path directory) {
-        return open(
-                directory,
-                (tuning, families, handles) ->
-                        RocksDB.open(tuning.dbOptions(), directory.toString(), families, handles));
+        return open(directory, RocksDB::open);
     }
 
     /**
@@ -69,15 +67,13 @@ final class RocksDatabase {
      * @throws StorageException if the directory is damaged
      */
     static RocksDatabase openReadOnly(Path directory) {
-        return open(
-                directory,
-                (tuning, families, handles) ->
-                        RocksDB.openReadOnly(tuning.dbOptions(), directory.toString(), families, handles));
+        return open(directory, RocksDB::openReadOnly);
     }
 
     @FunctionalInterface
     private interface Opening {
-        RocksDB open(RocksTuning tuning, List<ColumnFamilyDescriptor> families, List<ColumnFamilyHandle> handles)
+        RocksDB open(
+                DBOptions options, String path, List<ColumnFamilyDescriptor> families, List<ColumnFamilyHandle> handles)
                 throws RocksDBException;
     }
 
@@ -92,7 +88,7 @@ final class RocksDatabase {
         List<ColumnFamilyHandle> opened = new ArrayList<>();
         try {
             tuning.limit().follow(existing(directory));
-            RocksDB db = opening.open(tuning, descriptors, opened);
+            RocksDB db = opening.open(tuning.dbOptions(), directory.toString(), descriptors, opened);
             Map<Space, ColumnFamilyHandle> families = new EnumMap<>(Space.class);
             for (int i = 0; i < opened.size(); i++) {
                 families.put(spaces.get(i), opened.get(i));
@@ -112,14 +108,7 @@ final class RocksDatabase {
 
     /** Registers a user until the matching {@link #exit}. Returns false if the database is closed. */
     boolean enter() {
-        int now = users.get();
-        while (now > 0) {
-            if (users.compareAndSet(now, now + 1)) {
-                return true;
-            }
-            now = users.get();
-        }
-        return false;
+        return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
     void exit() {
@@ -177,6 +166,15 @@ final class RocksDatabase {
             }
         } catch (RocksDBException e) {
             throw failed("set up", e);
+        }
+    }
+
+    /** The sum of a numeric property over all column families. */
+    long sum(String property) {
+        try {
+            return db.getAggregatedLongProperty(property);
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
         }
     }
 

@@ -16,12 +16,13 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loads RocksDB's native library from its jar. RocksDB itself would unpack the library to a file that is deleted when
- * the JVM exits. A killed JVM would leave those 15 MB behind each time. This class deletes the file as soon as the
- * library is loaded, because it is no longer needed then.
+ * Loads RocksDB's native library from its jar. RocksDB itself would unpack the library to a file that is deleted
+ * when the JVM exits. A killed JVM would leave those 15 MB behind each time. This class deletes the file as soon as
+ * the library is loaded, because it is no longer needed then.
  *
- * <p>Unpacking takes a quarter of the processor time of a start. The system property {@code raftkv.native-dir} can name
- * a directory that keeps the unpacked library for the next start. Whoever can write there can run code in the server.
+ * <p>Unpacking takes a quarter of the processor time of a start. The system property {@code raftkv.native-dir} can
+ * name a directory that keeps the unpacked library for the next start. Anyone who can write there can run code in
+ * the server.
  */
 final class RocksLibrary {
 

@@ -153,24 +153,15 @@ final class RocksSnapshot implements Snapshot {
             return offset >= begin && offset < end;
         }
 
-        /** Reads up to the end of the file or of {@code target}, and returns the number of bytes. */
+        /** Reads at most up to the end of the file or of {@code target}, and returns the number of bytes. */
         int read(long offset, ByteBuffer target) throws IOException {
             int length = (int) Math.min(target.remaining(), end - offset);
-            int limit = target.limit();
-            target.limit(target.position() + length);
-            try {
-                long position = offset - begin;
-                while (target.hasRemaining()) {
-                    int read = channel.read(target, position);
-                    if (read < 0) {
-                        throw new EOFException("a file ends at " + position + ", but was longer before");
-                    }
-                    position += read;
-                }
-                return length;
-            } finally {
-                target.limit(limit);
+            int read = channel.read(target.slice(target.position(), length), offset - begin);
+            if (read < 0) {
+                throw new EOFException("a file ends at " + (offset - begin) + ", but was longer before");
             }
+            target.position(target.position() + read);
+            return read;
         }
     }
 }

@@ -85,12 +85,7 @@ public final class RocksStore implements OrderedStore {
 
     @Override
     public void flush() {
-        var database = enter();
-        try {
-            database.flush();
-        } finally {
-            database.exit();
-        }
+        run(RocksDatabase::flush);
     }
 
     @Override
@@ -116,12 +111,7 @@ public final class RocksStore implements OrderedStore {
 
     @Override
     public Snapshot snapshot(long id, ToLongFunction<ReadView> lastIncludedIndex) {
-        var database = enter();
-        try {
-            return RocksSnapshot.take(database, directory.checkpoint(id), id, lastIncludedIndex);
-        } finally {
-            database.exit();
-        }
+        return call(database -> RocksSnapshot.take(database, directory.checkpoint(id), id, lastIncludedIndex));
     }
 
     @Override
@@ -162,12 +152,7 @@ public final class RocksStore implements OrderedStore {
 
     @Override
     public boolean reclaim() {
-        var database = enter();
-        try {
-            return merge.run(database);
-        } finally {
-            database.exit();
-        }
+        return call(merge::run);
     }
 
     @Override
@@ -180,12 +165,7 @@ public final class RocksStore implements OrderedStore {
      * second, by one thread.
      */
     public void followFreeSpace() {
-        var database = enter();
-        try {
-            database.followFreeSpace();
-        } finally {
-            database.exit();
-        }
+        run(RocksDatabase::followFreeSpace);
     }
 
     /** {@inheritDoc} Leaves as much space free as merging files does. */
@@ -237,11 +217,22 @@ public final class RocksStore implements OrderedStore {
     }
 
     private long sum(String property) {
+        return call(database -> database.sum(property));
+    }
+
+    private <T> T call(Function<RocksDatabase, T> work) {
         var database = enter();
         try {
-            return database.db().getAggregatedLongProperty(property);
-        } catch (RocksDBException e) {
-            throw database.failed("measure", e);
+            return work.apply(database);
+        } finally {
+            database.exit();
+        }
+    }
+
+    private void run(Consumer<RocksDatabase> work) {
+        var database = enter();
+        try {
+            work.accept(database);
         } finally {
             database.exit();
         }

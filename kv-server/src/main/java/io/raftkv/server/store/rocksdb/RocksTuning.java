@@ -30,7 +30,7 @@ final class RocksTuning implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES = 32L << 20;
 
     /**
-     * For a disk that is nearly full: what the buffers hold is written later, when only the reserve of the log may be
+     * For a disk that is nearly full, because the buffers are flushed later, when only the reserve of the log may be
      * left.
      */
     private static final long SMALL_WRITE_BUFFER_BYTES = 8L << 20;
