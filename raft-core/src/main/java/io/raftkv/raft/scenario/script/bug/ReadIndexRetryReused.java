@@ -55,6 +55,7 @@ public final class ReadIndexRetryReused implements Scenario {
         stage.awaitLeader(2);
         Request write = stage.server(2).propose("x=2");
         stage.passUntil("x=2 is done", write::isDone);
+        stage.passUntil("S3 has applied it", () -> "2".equals(stage.server(3).value("x")));
 
         stage.say("Now S1's answer arrives. Meanwhile, S3 has asked S2.");
         network.deliver(1, 3);
