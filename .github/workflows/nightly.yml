@@ -261,6 +261,8 @@ jobs:
       # The image, with a file system that is read-only but for the data.
       - run: |
           kv-server/distribution/image
+          # Newer engines read the name only from here, whichever one this machine has.
+          tar -xOf target/raft-kv-*.image.tar ./index.json | grep '"io.containerd.image.name": "docker.io/library/raft-kv:'
           docker load --input target/raft-kv-*.image.tar
           docker run --detach --read-only --volume raft-kv:/data --name n1 "$(docker images --format '{{.Repository}}:{{.Tag}}' raft-kv)"
           docker exec n1 java @/kvctl --command-timeout=1m put greeting hello

@@ -243,7 +243,7 @@ public final class KvServer implements AutoCloseable {
         parts.repeat("removal-watch", halfATimeout, halfATimeout, removalWatch::look);
 
         var handover = new Handover(node, clock, config.timers().electionTimeout());
-        var retirementWatch = new RetirementWatch(node, store, handover);
+        var retirementWatch = new RetirementWatch(node, store, handover, clock);
         retirementWatch.start();
         var urlWatch = new PeerUrlWatch(
                 node, config.peer().advertise(), config.peer().listen(), transport::reachedAt, peerClient, changes);

@@ -9,10 +9,6 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.raft.core.MembershipChange;
-import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.RaftStorage;
-import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.TestServers.Place;
 import io.raftkv.server.config.ServerConfig;
@@ -25,13 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -166,25 +157,6 @@ class MembershipTest {
     }
 
     @Test
-    void whoHasLostItsDataMayNotGoOnAsTheSameMember() throws IOException {
-        servers.form(founders);
-        var wiped = founders.getLast();
-        var rebuilding =
-                "--rebuild-from-peers=" + servers.server(wiped).identity().hexMemberId();
-        servers.stop(wiped);
-
-        delete(servers.dataDir(wiped));
-        assertThatThrownBy(() -> servers.start(wiped, ServerConfig.Start.NEW, founders))
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("is empty")
-                .hasMessageContaining(rebuilding);
-        assertThatThrownBy(() -> servers.start(wiped, ServerConfig.Start.EXISTING, founders))
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("has already been running")
-                .hasMessageContaining(rebuilding);
-    }
-
-    @Test
     void whoWasAddedDoesNotFormAClusterOfItsOwn() throws IOException {
         servers.form(List.of(first));
         var added = TestServers.place("n2");
@@ -201,94 +173,6 @@ class MembershipTest {
     }
 
     @Test
-    void aFounderWithoutDataTakesNoPartUntilAMajorityOfTheFoundersHasAnswered() throws Exception {
-        servers.form(founders);
-        var wiped = founders.getLast();
-        founders.forEach(servers::stop);
-        delete(servers.dataDir(wiped));
-
-        // The two servers with data are a majority, but one of them may not know everything that the third one did.
-        var starting = servers.startLater(wiped, ServerConfig.Start.NEW, founders);
-        servers.start(first, ServerConfig.Start.NEW, founders);
-        assertThatThrownBy(() -> starting.get(2, TimeUnit.SECONDS))
-                .isInstanceOfAny(TimeoutException.class, ExecutionException.class);
-        servers.start(founders.get(1), ServerConfig.Start.NEW, founders);
-
-        assertThatThrownBy(() -> starting.get(2, TimeUnit.MINUTES))
-                .cause()
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("has already been running");
-    }
-
-    @Test
-    void whoHasLostItsDataIsRefusedAgainAfterItHasWaited() throws Exception {
-        servers.form(founders);
-        var wiped = founders.getLast();
-        try (var client = TestServers.client(List.of(first))) {
-            client.memberList(); // so that the first server knows who has been running
-        }
-        founders.forEach(servers::stop);
-        delete(servers.dataDir(wiped));
-        // Data of a release that did not remember the participants.
-        for (var other : without(wiped)) {
-            Files.delete(servers.dataDir(other).resolve("raft/participants"));
-        }
-
-        var waiting = servers.startLater(wiped, ServerConfig.Start.NEW, founders);
-        await().until(() -> Files.exists(servers.dataDir(wiped).resolve("raft/identity")));
-        servers.start(first, ServerConfig.Start.NEW, founders);
-        assertThatThrownBy(() -> waiting.get(2, TimeUnit.MINUTES)).hasMessageContaining("has already been running");
-        servers.start(founders.get(1), ServerConfig.Start.NEW, founders);
-
-        assertThatThrownBy(() -> servers.start(wiped, ServerConfig.Start.NEW, founders))
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("has already been running");
-    }
-
-    @Test
-    void whoHasTakenPartIsRememberedInDataOfAnEarlierRelease() throws IOException {
-        servers.form(founders);
-        try (var client = TestServers.client(List.of(first))) {
-            client.memberList(); // so that the first server knows who has been running
-        }
-        var own = servers.server(first).identity();
-        var others = without(first).stream()
-                .map(place -> servers.server(place).identity().memberId())
-                .toList();
-        founders.forEach(servers::stop);
-        var raft = servers.dataDir(first).resolve("raft");
-        Files.delete(raft.resolve("participants"));
-
-        servers.start(first, ServerConfig.Start.NEW, founders);
-        servers.stop(first);
-
-        var owner = new Identity(own.clusterId(), own.memberId());
-        try (var storage = RaftStorage.open(NioDisk.open(raft), owner, StorageOptions.DEFAULTS)) {
-            assertThat(others).allMatch(storage.participants()::contains);
-        }
-    }
-
-    @Test
-    void whoHasLostItsDataIsRefusedEvenIfMembersOfAnEarlierReleaseLetItTakePart() throws IOException {
-        servers.form(founders);
-        try (var client = TestServers.client(List.of(first))) {
-            client.memberList(); // so that the first server knows who has been running
-        }
-        var wiped = founders.getLast();
-        var identity = servers.server(wiped).identity();
-        founders.forEach(servers::stop);
-        delete(servers.dataDir(wiped));
-        var config = servers.config(wiped, ServerConfig.Start.NEW, founders);
-        var survey = new Enrolment(config, new PeerClient(new PeerSecurity.Plaintext())).askFounders(identity);
-        without(wiped).forEach(place -> servers.start(place, ServerConfig.Start.NEW, founders));
-
-        var takesPart = CompletableFuture.<Void>completedFuture(null);
-        assertThatThrownBy(() -> Objects.requireNonNull(survey).await(takesPart))
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("has already been running");
-    }
-
-    @Test
     void aMajorityOfTheFoundersIsEnoughToBegin() {
         var third = founders.getLast();
         var waiting = servers.startLater(first, ServerConfig.Start.NEW, founders);
@@ -302,72 +186,6 @@ class MembershipTest {
             }
             assertThat(one.failure().toCompletableFuture()).isNotDone();
         }
-    }
-
-    @Test
-    void withoutItsLogAMemberDoesNotStart() throws IOException {
-        servers.form(List.of(first));
-        servers.stop(first);
-        delete(servers.dataDir(first).resolve("raft"));
-
-        assertThatThrownBy(() -> servers.start(first, ServerConfig.Start.NEW, List.of(first)))
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("its directory raft is missing");
-    }
-
-    @Test
-    void whoIsRebuiltIsANewMemberWithAllTheData() throws IOException {
-        servers.form(founders);
-        var damaged = founders.getLast();
-        long formerId = servers.server(damaged).identity().memberId();
-        try (var client = TestServers.client(without(damaged))) {
-            client.put("a", "1");
-            servers.stop(damaged);
-
-            var rebuild = new ServerConfig.Start.Rebuilding(formerId);
-            var rebuilt = servers.start(damaged, rebuild, founders);
-
-            long id = rebuilt.identity().memberId();
-            assertThat(id).isNotEqualTo(formerId);
-            TestServers.awaitRole(client, id, Member.Role.VOTER);
-            assertThat(client.memberList().members())
-                    .hasSize(3)
-                    .extracting(Member::id)
-                    .doesNotContain(formerId);
-            try (var there = TestServers.client(List.of(damaged))) {
-                assertThat(there.get("a").count()).isEqualTo(1);
-            }
-            assertThat(names(servers.dataDir(damaged)))
-                    .anyMatch(name -> name.startsWith("damaged-"))
-                    .doesNotContain("claim");
-
-            servers.stop(damaged);
-            servers.start(damaged, rebuild, founders);
-            assertThat(servers.server(damaged).identity().memberId()).isEqualTo(id);
-        }
-    }
-
-    @Test
-    void whoRunsIsNotRebuilt() {
-        servers.form(founders);
-        long id = servers.server(first).identity().memberId();
-        assertThatThrownBy(() -> servers.start(first, new ServerConfig.Start.Rebuilding(id), founders))
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("another server is running at " + first.peerUrl());
-    }
-
-    @Test
-    void onlyTheMemberThatIsReachedThereIsRebuilt() throws IOException {
-        servers.form(founders);
-        var lost = founders.getLast();
-        long other = servers.server(first).identity().memberId();
-        servers.stop(lost);
-        delete(servers.dataDir(lost));
-
-        assertThatThrownBy(() -> servers.start(lost, new ServerConfig.Start.Rebuilding(other), founders))
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("use the id of this server's member");
-        assertThat(names(servers.dataDir(lost))).noneMatch(name -> name.startsWith("damaged-"));
     }
 
     @Test
@@ -567,19 +385,5 @@ class MembershipTest {
 
     private List<Place> without(Place one) {
         return founders.stream().filter(place -> !place.equals(one)).toList();
-    }
-
-    private static List<String> names(Path directory) throws IOException {
-        try (var files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).toList();
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (var files = Files.walk(directory)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 }

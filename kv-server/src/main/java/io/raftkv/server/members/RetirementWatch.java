@@ -3,6 +3,7 @@ package io.raftkv.server.members;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,15 +27,17 @@ public final class RetirementWatch {
     private final RaftNode<?> node;
     private final MvccStore store;
     private final Handover handover;
+    private final LongSupplier clock;
     private volatile boolean isRetiring;
 
     private volatile long retiringSince;
     private boolean wasRetired;
 
-    public RetirementWatch(RaftNode<?> node, MvccStore store, Handover handover) {
+    public RetirementWatch(RaftNode<?> node, MvccStore store, Handover handover, LongSupplier clock) {
         this.node = node;
         this.store = store;
         this.handover = handover;
+        this.clock = clock;
     }
 
     /**
@@ -48,7 +51,7 @@ public final class RetirementWatch {
     /** Whether this member is about to be removed. Safe for use by any thread. */
     public boolean isRetiring() {
         if (isRetiring
-                && System.nanoTime() - retiringSince > AT_MOST.toNanos()
+                && clock.getAsLong() - retiringSince > AT_MOST.toNanos()
                 && node.status().configuration().contains(node.status().self())) {
             isRetiring = false;
             LOG.info("this member was not removed from the cluster, accepting requests again");
@@ -60,7 +63,7 @@ public final class RetirementWatch {
         if (!wasRetired && isRetired()) {
             LOG.info("this member is about to be removed from the cluster, rejecting new requests");
             wasRetired = true;
-            retiringSince = System.nanoTime();
+            retiringSince = clock.getAsLong();
             isRetiring = true;
             var unused = Pause.of(BEFORE_HANDOVER).thenRun(handover::begin);
         }
