@@ -24,7 +24,6 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #   LoopOptsCount to InlineSmallCode
 #                          spare the optimizing compiler 40 % of its work, with which it competes with the first clients. Its
 #                          code is as fast, because a server has few loops
-#   (all compilers)        the quick one alone, TieredStopAtLevel=1, serves more in the first minute, and less from then on
 #   Xlog                   sends the JVM's warnings to the log, except those about its class archive
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 # RocksDB would start a shell to find this out.
@@ -42,8 +41,8 @@ jvm_flags=(
 )
 
 # Archives loaded classes for the next start, which saves half of the processor time and 25 MiB. JDK 25 and later also
-# archive linked classes, and how methods are used under load. So they need not observe this anew before they compile a method
-# well. This gives a new cluster 1.5 times as many first puts.
+# archive linked classes, and how methods are used under load. The JVM can then optimize a method without profiling it again,
+# which gives a new cluster 1.5 times as many first puts.
 if [[ "$(raftkv_java_version "$java")" -ge 25 ]]; then
   archive="$cache/kv-server.aot"
   make_flag=-XX:AOTCacheOutput

@@ -164,7 +164,7 @@ public final class Auth {
                 AuthRoleGrantPermissionResponse::getHeader);
     }
 
-    /** Takes the permission for exactly this range from a role. */
+    /** Removes the permission for exactly this range from a role. */
     public Header revokePermission(String role, KeyRange range) {
         return change(
                 AuthGrpc.getRoleRevokePermissionMethod(),

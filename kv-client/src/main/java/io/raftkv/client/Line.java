@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Line {
     private static final Duration UNLIMITED = Duration.ofDays(100_000);
 
-    /** How often a client that cannot watch the key ahead of it looks whether it is gone. */
+    /** How often a client that cannot watch the key ahead of it checks whether that key is gone. */
     private static final Duration PAUSE_WITHOUT_WATCH = Duration.ofMillis(500);
 
     private final KvClient client;

@@ -168,7 +168,7 @@ final class UnaryCall<Q, A> {
         if (verdict != Verdict.REFUSED || failure.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
             connections.moveOnFrom(position);
         }
-        // If the time ends while the client connects, the reason why it could not connect before says more.
+        // If time runs out while the client connects, the reason for the earlier failure is more useful.
         boolean isCutShort = failure.getCode() == Status.Code.DEADLINE_EXCEEDED && !departure.isPossible();
         if (lastFailure.isEmpty() || !isCutShort) {
             lastFailure = connections.describe(position, failure);

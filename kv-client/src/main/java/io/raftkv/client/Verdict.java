@@ -13,7 +13,7 @@ public enum Verdict {
     UNKNOWN;
 
     /**
-     * Answers whose text says more about a write than their status code, which decides about all others in {@link #of}.
+     * Answers whose text says more about a write than their status code, by which {@link #of} classifies all others.
      * These are complete texts of raft-kv, of etcd and of proxies.
      */
     private static final Map<String, Verdict> BY_TEXT = Map.ofEntries(

@@ -1,8 +1,8 @@
 package io.raftkv.client.ctl;
 
 /**
- * Something to do when the process is ended with a signal, such as releasing a lock, so that the next client need not wait
- * for the lease.
+ * A task that runs when the process is ended with a signal, such as releasing a lock, so that the next client need
+ * not wait for the lease.
  */
 final class AtExit {
     private final Thread hook;

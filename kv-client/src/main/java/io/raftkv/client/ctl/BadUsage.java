@@ -12,7 +12,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Explains in one line what is wrong with a command line, for all programs that are operated from a terminal. */
 public final class BadUsage {
 
-    /** What Java puts in place of bytes that are not of the terminal's character set. */
+    /** Java's replacement for bytes that are invalid in the terminal's character set. */
     static final char REPLACEMENT = '\uFFFD';
 
     private static final Pattern UNKNOWN_CHOICE =

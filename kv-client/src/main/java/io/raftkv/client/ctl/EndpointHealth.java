@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the server at an endpoint can work for clients.
+ * Whether the server at an endpoint can serve clients.
  *
  * @param took how long it took to answer, or to give up
  * @param problem why it is unhealthy, or null if it is healthy

@@ -171,7 +171,7 @@ final class FieldsFormat implements Format {
 
     @Override
     public void ended(long lease) {
-        // The end of the output says so: the fields are those of renewals.
+        // Prints nothing, because all fields in the output describe renewals.
     }
 
     @Override

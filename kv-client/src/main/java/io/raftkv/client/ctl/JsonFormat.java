@@ -138,7 +138,7 @@ final class JsonFormat implements Format {
 
     @Override
     public void ended(long lease) {
-        // The end of the output says so: each line is a renewal.
+        // Prints nothing, because each line of the output is a renewal.
     }
 
     @Override

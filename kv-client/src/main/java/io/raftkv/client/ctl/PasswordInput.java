@@ -21,7 +21,7 @@ record PasswordInput(InputStream in) {
         return ask("Password of " + user + ": ", console(), command);
     }
 
-    /** Asks for a new password; on the terminal twice, because nobody sees a mistake there. */
+    /** Asks for a new password; on the terminal twice, because a typing error would be invisible. */
     String askForNew(String user, boolean interactive, CommandLine command) {
         var console = interactive ? console() : null;
         var password = ask("Password of " + user + ": ", console, command);

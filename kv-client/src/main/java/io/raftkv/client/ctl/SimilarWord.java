@@ -38,12 +38,15 @@ public final class SimilarWord {
         return word.replaceFirst("^-+", "");
     }
 
-    /** How many characters must be typed, deleted, replaced or swapped with the next to make one of the other (Damerau). */
+    /**
+     * How many characters must be typed, deleted, replaced or swapped with the next to turn one word into the other
+     * (Damerau).
+     */
     private static int distance(String one, String other) {
         var distances = new int[one.length() + 1][other.length() + 1];
         for (int i = 0; i <= one.length(); i++) {
             for (int j = 0; j <= other.length(); j++) {
-                distances[i][j] = Math.max(i, j); // Right where one of them is empty, elsewhere the most there can be.
+                distances[i][j] = Math.max(i, j); // Exact if one of the words is empty, otherwise an upper bound.
                 if (i > 0 && j > 0) {
                     int replaced = distances[i - 1][j - 1] + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
                     int typed = 1 + Math.min(distances[i - 1][j], distances[i][j - 1]);

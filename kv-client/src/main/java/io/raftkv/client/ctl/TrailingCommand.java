@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * A program to run, given behind other arguments.
+ * A program to run, given after the other arguments.
  *
  * @param spec the command that was given it
  * @param words the program and its arguments, at least one
@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 record TrailingCommand(CommandSpec spec, List<String> words) {
 
     /**
-     * How many of the last arguments stand behind {@code --}.
+     * The number of arguments after {@code --}.
      *
      * @param line all arguments, as typed
      */

@@ -39,7 +39,7 @@ final class WatchArguments {
         return !words.isEmpty();
     }
 
-    /** The words behind {@code --}, unless the key stands there. */
+    /** The words after {@code --}, unless the key is among them. */
     List<String> command() {
         return words.subList(keys(), words.size());
     }
