@@ -39,14 +39,13 @@ record Command(String session, long sequence, String key, Operation operation, S
             throw new IllegalArgumentException("not a command: " + text);
         }
         String session = matcher.group("session");
-        return session == null
-                ? new Command("", 0, matcher.group("key"), operation(matcher), matcher.group("value"))
-                : new Command(
-                        session,
-                        Long.parseLong(matcher.group("sequence")),
-                        matcher.group("key"),
-                        operation(matcher),
-                        matcher.group("value"));
+        long sequence = session == null ? 0 : Long.parseLong(matcher.group("sequence"));
+        return new Command(
+                session == null ? "" : session,
+                sequence,
+                matcher.group("key"),
+                operation(matcher),
+                matcher.group("value"));
     }
 
     private static Operation operation(Matcher matcher) {

@@ -4,6 +4,7 @@ import io.raftkv.raft.core.Message;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.raft.sim.Parcel;
+import io.raftkv.raft.sim.Partitions;
 import io.raftkv.raft.sim.SimulatedNetwork;
 import io.raftkv.raft.sim.Trace;
 import java.time.Duration;
@@ -40,14 +41,8 @@ public final class Network {
     /** Cuts all links between this group and the other servers, in both directions. */
     public void isolate(Long... group) {
         Collection<Long> inside = List.of(group);
-        for (long one : inside) {
-            for (long other : servers) {
-                if (!inside.contains(other)) {
-                    cut(one, other);
-                    cut(other, one);
-                }
-            }
-        }
+        var outside = servers.stream().filter(id -> !inside.contains(id)).toList();
+        network.cut(Partitions.groups(List.of(inside, outside)));
     }
 
     /** Restores all links. */
@@ -101,6 +96,12 @@ public final class Network {
     /** Stops holding messages. Held messages continue, in the order in which they were sent. */
     public void release() {
         network.release();
+    }
+
+    /** Loses all held messages, and holds no more. */
+    public void dropAllAndRelease() {
+        dropAll();
+        release();
     }
 
     /** The held messages, in the order in which they were sent. */

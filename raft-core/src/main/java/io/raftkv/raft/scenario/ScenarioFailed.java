@@ -7,8 +7,4 @@ public final class ScenarioFailed extends AssertionError {
     ScenarioFailed(String message) {
         super(message);
     }
-
-    ScenarioFailed(String message, Throwable cause) {
-        super(message, cause);
-    }
 }

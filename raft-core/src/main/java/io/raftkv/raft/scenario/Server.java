@@ -95,6 +95,12 @@ public final class Server {
         server.losePower();
     }
 
+    /** The server crashes and starts again at once. */
+    public void restart() {
+        crash();
+        start();
+    }
+
     /**
      * The server loses power during a write to its disk: of the unforced data, only the first sector of a file is
      * kept.
@@ -245,6 +251,11 @@ public final class Server {
         return isRunning() && raft().isLeader();
     }
 
+    /** Whether the server considers itself the leader of this term. */
+    public boolean leads(long term) {
+        return isLeader() && raft().currentTerm() == term;
+    }
+
     /** The server's state. */
     public View view() {
         return View.of(raft());
@@ -289,8 +300,7 @@ public final class Server {
                 seen = after;
                 backstage.tell(new Event.Stepped(time, step, before, after));
             }
-            case Trace.Event.Ended(long time, long self, var how)
-            when !isRunning() -> note(how);
+            case Trace.Event.Ended(long time, long self, var how) when !isRunning() -> note(how);
             case Trace.Event.Ended(long time, long self, var how)
             when how.startsWith("stops: ") -> {
                 backstage.referee().report("S" + id + " " + how);

@@ -1,6 +1,8 @@
 package io.raftkv.raft.scenario;
 
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.Log;
+import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.node.RaftNodeConfig;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
@@ -84,6 +87,12 @@ public final class Stage {
         patience(ids.stream().mapToLong(Long::longValue).toArray());
     }
 
+    /** The same with servers that compact their whole logs after every three entries, so followers soon need snapshots. */
+    public void castWithShortLogs(int size) {
+        persistEvery(3);
+        cast(size, config -> config.withRetainedEntries(0));
+    }
+
     /** Creates one more server, which waits to be added to the cluster. It is not running yet. */
     public Server castNew(long id) {
         return castWith(id, Configuration.NONE);
@@ -122,6 +131,16 @@ public final class Stage {
     public Server server(long id) {
         return Objects.requireNonNull(
                 servers.get(id), () -> "unknown server S" + id + ", expected one of " + servers.keySet());
+    }
+
+    /** The core of a running server. */
+    public Raft raft(long id) {
+        return server(id).raft();
+    }
+
+    /** The log of a running server. */
+    public Log log(long id) {
+        return raft(id).log();
     }
 
     /** The network between the servers. */
@@ -177,7 +196,56 @@ public final class Stage {
 
     /** Advances the time until this server is the leader and its first messages have arrived. */
     public void awaitLeader(long id) {
-        passUntil("S" + id + " leads", server(id)::isLeader);
+        passUntilLeader(id);
+        settle();
+    }
+
+    /** Advances the time until one of these servers has just been elected. */
+    public void passUntilLeader(long... ids) {
+        String names = LongStream.of(ids).mapToObj(id -> "S" + id).collect(Collectors.joining(" or "));
+        passUntil(
+                names + " leads",
+                () -> LongStream.of(ids).mapToObj(this::server).anyMatch(Server::isLeader));
+    }
+
+    /** Advances the time by this many heartbeat intervals. */
+    public void passHeartbeats(int count) {
+        pass(HEARTBEAT_INTERVAL.multipliedBy(count));
+    }
+
+    // Steps that many scenarios share.
+
+    /**
+     * Starts the servers, or three if none was cast. Then S1 is elected and the preparations run, {@link #offstage}.
+     */
+    public void beginWithLeader(String summary, Runnable... preparations) {
+        if (servers.isEmpty()) {
+            cast(3);
+        }
+        start();
+        offstage(summary, () -> {
+            awaitLeader(1);
+            List.of(preparations).forEach(Runnable::run);
+        });
+    }
+
+    /** Proposes a command at a server, and lets the messages {@link #settle}. */
+    public Request write(long id, String command) {
+        Request request = server(id).propose(command);
+        settle();
+        return request;
+    }
+
+    /** Sets x to 1, 2 and so on up to {@code count} at a server, each when the last write is done. */
+    public void countTo(int count, long id) {
+        for (int i = 1; i <= count; i++) {
+            passUntil("x=" + i + " is done", server(id).propose("x=" + i)::isDone);
+        }
+    }
+
+    /** Delivers the oldest held message between two servers, and lets the messages {@link #settle}. */
+    public void deliver(long from, long to) {
+        network.deliver(from, to);
         settle();
     }
 
@@ -215,6 +283,11 @@ public final class Stage {
             throw new ScenarioFailed("not true: " + claim);
         }
         backstage.tell(new Event.Confirmed(claim));
+    }
+
+    /** The same for a claim that has been evaluated. */
+    public void expect(String claim, boolean holds) {
+        expect(claim, () -> holds);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.raftkv.raft.scenario.Lesson;
 import io.raftkv.raft.scenario.Request;
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
-import java.time.Duration;
 
 /** An entry that was acknowledged before it was durable is lost when the power fails (D 10.2.1). Negative control. */
 public final class AcknowledgedButNotForced implements Scenario {
@@ -35,41 +34,33 @@ public final class AcknowledgedButNotForced implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.say("The first run: disks keep everything that they report as written.");
-        lead(stage);
+        stage.beginWithLeader("S1 leads.");
         writeAndLosePower(stage);
         stage.offstage("S2 and S3 restart.", () -> comeBackWithoutS1(stage));
         stage.show();
-        stage.expect("x is 1", () -> stage.server(3).value("x").equals("1"));
+        stage.expect("x is 1", stage.server(3).value("x").equals("1"));
 
         Stage other = stage.another();
         other.say("The second run: the disk of S2 reports writes as complete when they are not.");
-        lead(other);
+        other.beginWithLeader("S1 leads.");
         other.letGoWrong("Leader Completeness");
         other.letGoWrong("State Machine Safety");
         other.server(2).disk().lieAboutForce();
         writeAndLosePower(other);
         other.offstage("S2 and S3 restart.", () -> comeBackWithoutS1(other));
         other.show();
-        other.expect("x does not exist", () -> other.server(3).value("x").isEmpty());
+        other.expect("x does not exist", other.server(3).value("x").isEmpty());
         other.offstage("S1 restarts.", () -> {
             other.server(1).start();
-            other.pass(Duration.ofMillis(300));
+            other.passHeartbeats(3);
         });
         other.show();
-        other.expect(
-                "no server has x=1 any more", () -> other.server(1).value("x").isEmpty());
-    }
-
-    private static void lead(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        other.expect("no server has x=1 any more", other.server(1).value("x").isEmpty());
     }
 
     private static void writeAndLosePower(Stage stage) {
         stage.network().isolate(3L);
-        Request write = stage.server(1).propose("x=1");
-        stage.settle();
+        Request write = stage.write(1, "x=1");
         stage.expect("the client was told that x is 1", write::isDone);
         stage.say("The power fails.");
         stage.server(1).crash();
@@ -81,9 +72,7 @@ public final class AcknowledgedButNotForced implements Scenario {
     private static void comeBackWithoutS1(Stage stage) {
         stage.server(2).start();
         stage.server(3).start();
-        stage.passUntil(
-                "S2 or S3 leads",
-                () -> stage.server(2).isLeader() || stage.server(3).isLeader());
+        stage.passUntilLeader(2, 3);
         stage.settle();
     }
 }

@@ -48,15 +48,14 @@ public final class AddingAServerTheWrongWay implements Scenario {
         stage.say("The network is also partitioned: S1 and S2 can reach each other, and so can S3, S4 and S5.");
         stage.network().isolate(1L, 2L);
 
-        stage.passUntil("S1 leads", stage.server(1)::isLeader);
+        stage.passUntilLeader(1);
         stage.expect(
-                "S1 leads term 1, with the votes of S1 and S2",
-                () -> stage.server(1).raft().currentTerm() == 1);
-        stage.passUntil("S3 leads", stage.server(3)::isLeader);
+                "S1 leads term 1, with the votes of S1 and S2", stage.raft(1).currentTerm() == 1);
+        stage.passUntilLeader(3);
         stage.show();
         stage.expect(
                 "S3 leads term 1, with the votes of S3, S4 and S5",
-                () -> stage.server(3).raft().currentTerm() == 1);
+                stage.raft(3).currentTerm() == 1);
         stage.expect("S1 still leads term 1", stage.server(1)::isLeader);
     }
 }

@@ -34,39 +34,35 @@ public final class AsymmetricLinkHalfDeafLeader implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.say("From now on, S1 receives nothing.");
         stage.network().cut(2, 1);
         stage.network().cut(3, 1);
-        Request request = stage.server(1).propose("x=1");
-        stage.settle();
+        Request request = stage.write(1, "x=1");
         stage.show();
         stage.expect(
                 "all servers have the entry, and none has committed it",
-                () -> stage.server(2).raft().log().lastIndex() == 2
-                        && stage.server(3).raft().log().lastIndex() == 2
-                        && stage.server(1).raft().log().commitIndex() == 1);
+                stage.log(2).lastIndex() == 2
+                        && stage.log(3).lastIndex() == 2
+                        && stage.log(1).commitIndex() == 1);
 
         stage.say("Time passes.");
-        stage.passUntil("S1 steps down", () -> stage.server(1).raft().role() == RoleName.FOLLOWER);
+        stage.passUntil("S1 steps down", () -> stage.raft(1).role() == RoleName.FOLLOWER);
         stage.expect("the client was told that the outcome is unknown", request::isUnknown);
         stage.expect(
                 "S2 and S3 still consider S1 the leader",
-                () -> stage.server(2).raft().leader() == 1
-                        && stage.server(3).raft().leader() == 1);
+                stage.raft(2).leader() == 1 && stage.raft(3).leader() == 1);
 
         stage.offstage("S1 sends no more heartbeats, and the others time out.", () -> stage.awaitLeader(2));
         stage.show();
-        stage.expect("x is 1 after all", () -> stage.server(2).value("x").equals("1"));
+        stage.expect("x is 1 after all", stage.server(2).value("x").equals("1"));
         stage.offstage("S1 still receives nothing, and requests votes.", () -> stage.pass(Duration.ofSeconds(5)));
         stage.expect("S2 has led all the time", stage.server(2)::isLeader);
 
         stage.say("S1 receives messages again.");
         stage.network().heal();
-        stage.pass(Duration.ofMillis(300));
+        stage.passHeartbeats(3);
         stage.show();
-        stage.expect("S1 follows S2", () -> stage.server(1).raft().leader() == 2);
+        stage.expect("S1 follows S2", stage.raft(1).leader() == 2);
     }
 }

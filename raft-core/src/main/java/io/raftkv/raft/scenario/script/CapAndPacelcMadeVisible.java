@@ -35,17 +35,11 @@ public final class CapAndPacelcMadeVisible implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads, and x is 1.", () -> {
-            stage.awaitLeader(1);
-            stage.server(1).propose("x=1");
-            stage.settle();
-        });
+        stage.beginWithLeader("S1 leads, and x is 1.", () -> stage.write(1, "x=1"));
         Server follower = stage.server(3);
         stage.say("Nothing is wrong. A client of S3 does a serializable read.");
         String quick = follower.readHere("x");
-        stage.expect("it reads 1 at once", () -> quick.equals("1"));
+        stage.expect("it reads 1 at once", quick.equals("1"));
         stage.say("It does a linearizable read.");
         Duration begin = stage.now();
         Request slow = follower.read("x");
@@ -53,30 +47,29 @@ public final class CapAndPacelcMadeVisible implements Scenario {
         Duration latency = stage.now().minus(begin);
         stage.expect(
                 "it reads 1 after more than 1 ms",
-                () -> slow.told().equals("x=1") && latency.compareTo(Duration.ofMillis(1)) > 0);
+                slow.told().equals("x=1") && latency.compareTo(Duration.ofMillis(1)) > 0);
         stage.settle();
 
         stage.say("S3 is disconnected, and x is set to 2.");
         stage.network().isolate(3L);
-        Request write = stage.server(1).propose("x=2");
-        stage.settle();
+        Request write = stage.write(1, "x=2");
         stage.expect("the majority is available for writes", write::isDone);
         String stale = follower.readHere("x");
-        stage.expect("S3 is available for serializable reads, but stale", () -> stale.equals("1"));
+        stage.expect("S3 is available for serializable reads, but stale", stale.equals("1"));
         Request unavailable = follower.read("x");
         Request available = stage.server(1).read("x");
         stage.settle();
         stage.expect(
                 "the majority is available for linearizable reads",
-                () -> available.told().equals("x=2"));
+                available.told().equals("x=2"));
         stage.offstage("The client of S3 waits.", () -> stage.passUntil("the client gives up", unavailable::hasFailed));
-        stage.expect("S3 is not available for linearizable reads", () -> !unavailable.isDone());
+        stage.expect("S3 is not available for linearizable reads", !unavailable.isDone());
 
         stage.say("The partition ends.");
         stage.network().heal();
-        stage.pass(Duration.ofMillis(300));
+        stage.passHeartbeats(3);
         Request after = follower.read("x");
         stage.settle();
-        stage.expect("S3 reads 2", () -> after.told().equals("x=2"));
+        stage.expect("S3 reads 2", after.told().equals("x=2"));
     }
 }

@@ -5,7 +5,6 @@ import io.raftkv.raft.scenario.Network;
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Server;
 import io.raftkv.raft.scenario.Stage;
-import java.time.Duration;
 
 /** After a crash, a server has either its old state or the new one, never a mixture (P 7). */
 public final class CrashInTheMiddleOfASnapshotInstall implements Scenario {
@@ -39,27 +38,26 @@ public final class CrashInTheMiddleOfASnapshotInstall implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.persistEvery(3);
-        stage.cast(3, config -> config.withRetainedEntries(0));
-        stage.start();
-        stage.offstage("S1 leads. S3 is disconnected while x, y and z are set, so it will need a snapshot.", () -> {
-            stage.awaitLeader(1);
-            stage.network().isolate(3L);
-            for (int i = 1; i <= 3; i++) {
-                for (String key : new String[] {"x", "y", "z"}) {
-                    stage.server(1).propose(key + "=" + i);
-                    stage.settle();
-                }
-            }
-        });
+        stage.castWithShortLogs(3);
+        stage.beginWithLeader(
+                "S1 leads. S3 is disconnected while x, y and z are set, so it will need a snapshot.", () -> {
+                    stage.network().isolate(3L);
+                    for (int i = 1; i <= 3; i++) {
+                        for (String key : new String[] {"x", "y", "z"}) {
+                            stage.write(1, key + "=" + i);
+                        }
+                    }
+                });
         stage.show();
         Network network = stage.network();
         Server follower = stage.server(3);
         stage.say("S3 is connected again. Messages from S1 arrive one by one.");
         network.hold(1, 3);
         network.heal();
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
-        deliver(stage, 3);
+        stage.passHeartbeats(1);
+        for (int i = 0; i < 3; i++) {
+            stage.deliver(1, 3);
+        }
         stage.say("The offer and a chunk have arrived. S3 crashes.");
         crashAndStart(stage);
         stage.expectLog(3, "1/t1");
@@ -79,24 +77,13 @@ public final class CrashInTheMiddleOfASnapshotInstall implements Scenario {
         stage.say("S1 continues, and nothing else goes wrong.");
         network.release();
         stage.passUntil("S3 has everything", () -> follower.value("z").equals("3"));
-        stage.pass(Duration.ofMillis(200));
+        stage.passHeartbeats(2);
         stage.say("S3 crashes once more, now that the snapshot is installed.");
-        follower.crash();
-        follower.start();
+        follower.restart();
         stage.show();
         stage.expect(
-                "the log of S3 begins after the snapshot",
-                () -> follower.raft().log().firstIndex() == 11);
-        stage.expect(
-                "its state is that of the snapshot", () -> follower.value("z").equals("3"));
-    }
-
-    /** Delivers this many messages from S1 to S3, and everything that they cause. */
-    private static void deliver(Stage stage, int messages) {
-        for (int i = 0; i < messages; i++) {
-            stage.network().deliver(1, 3);
-            stage.settle();
-        }
+                "the log of S3 begins after the snapshot", follower.raft().log().firstIndex() == 11);
+        stage.expect("its state is that of the snapshot", follower.value("z").equals("3"));
     }
 
     private static void crashAndStart(Stage stage) {
@@ -105,6 +92,6 @@ public final class CrashInTheMiddleOfASnapshotInstall implements Scenario {
         stage.server(3).start();
         stage.expect(
                 "S3 has its old state, in which x does not exist",
-                () -> stage.server(3).value("x").isEmpty());
+                stage.server(3).value("x").isEmpty());
     }
 }

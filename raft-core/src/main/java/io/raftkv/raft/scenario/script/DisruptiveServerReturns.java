@@ -33,24 +33,20 @@ public final class DisruptiveServerReturns implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.say("The first run: servers ask before they start an election.");
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.say("S3 is disconnected.");
         stage.network().isolate(3L);
         stage.pass(Stage.ELECTION_TIMEOUT.multipliedBy(2));
         stage.offstage("This continues.", () -> stage.pass(Duration.ofSeconds(8)));
         stage.show();
-        stage.expect("S3 is still in term 1", () -> stage.server(3).raft().currentTerm() == 1);
+        stage.expect("S3 is still in term 1", stage.raft(3).currentTerm() == 1);
         stage.say("S3 is connected again.");
         stage.network().heal();
         stage.pass(Stage.ELECTION_TIMEOUT);
-        stage.expect("S1 leads term 1 all the time", () -> leadsTerm(stage, 1, 1));
+        stage.expect("S1 leads term 1 all the time", stage.server(1).leads(1));
 
         Stage other = stage.another();
-        other.cast(3);
-        other.start();
-        other.offstage("The second run: S1 leads again.", () -> other.awaitLeader(1));
+        other.beginWithLeader("The second run: S1 leads again.");
         other.say("""
                 S3 is disconnected, and starts elections without asking first. The servers here cannot do that, so the script writes the resulting term 12 to the disk of S3.
                 """);
@@ -59,18 +55,13 @@ public final class DisruptiveServerReturns implements Scenario {
         other.pass(Duration.ofSeconds(8));
         other.say("S3 is connected again.");
         other.server(3).start();
-        other.passUntil(
-                "S1 has learned of term 12", () -> other.server(1).raft().currentTerm() == 12);
+        other.passUntil("S1 has learned of term 12", () -> other.raft(1).currentTerm() == 12);
         other.settle();
         other.expect(
                 "no server leads",
-                () -> !other.server(1).isLeader() && !other.server(2).isLeader());
+                !other.server(1).isLeader() && !other.server(2).isLeader());
         other.offstage("A new leader must be elected.", () -> other.awaitLeader(1));
         other.show();
-        other.expect("it is term 13", () -> leadsTerm(other, 1, 13));
-    }
-
-    private static boolean leadsTerm(Stage stage, long id, long term) {
-        return stage.server(id).isLeader() && stage.server(id).raft().currentTerm() == term;
+        other.expect("it is term 13", other.server(1).leads(13));
     }
 }

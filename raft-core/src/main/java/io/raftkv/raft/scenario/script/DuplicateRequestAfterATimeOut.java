@@ -38,29 +38,24 @@ public final class DuplicateRequestAfterATimeOut implements Scenario {
     public void play(Stage stage) {
         stage.say("The first run: a client without a session.");
         tryTwice(stage, "n+=1");
-        stage.expect("n is 2", () -> stage.server(2).value("n").equals("2"));
+        stage.expect("n is 2", stage.server(2).value("n").equals("2"));
 
         Stage other = stage.another();
         other.say("The second run: the client has session c7, and this is its request number 1.");
         tryTwice(other, "c7#1 n+=1");
-        other.expect("n is 1", () -> other.server(2).value("n").equals("1"));
-        Request next = other.server(2).propose("c7#2 n+=1");
-        other.settle();
-        other.expect("its next request takes effect", () -> next.told().equals("n=2"));
+        other.expect("n is 1", other.server(2).value("n").equals("1"));
+        Request next = other.write(2, "c7#2 n+=1");
+        other.expect("its next request takes effect", next.told().equals("n=2"));
     }
 
     private static void tryTwice(Stage stage, String command) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.network().hold(2, 1);
         stage.network().hold(3, 1);
-        Request first = stage.server(1).propose(command);
-        stage.settle();
+        Request first = stage.write(1, command);
         stage.say("The others have the entry. S1 crashes before their responses arrive.");
         stage.server(1).crash();
-        stage.network().dropAll();
-        stage.network().release();
+        stage.network().dropAllAndRelease();
         stage.expect("the client has no answer", first::isPending);
         stage.offstage("S2 is elected.", () -> stage.awaitLeader(2));
         stage.say("The client tries again.");

@@ -50,7 +50,7 @@ public final class Figure8UnsafeAndSafe implements Scenario {
         stage.show();
         stage.settle();
         stage.show();
-        stage.expect("the entry of term 2 is lost, although a majority had it", () -> copies(stage) == 0);
+        stage.expect("the entry of term 2 is lost, although a majority had it", copies(stage) == 0);
 
         Stage other = stage.another();
         other.offstage("The second run. (a) to (c) are the same as before.", () -> untilC(other));
@@ -58,29 +58,23 @@ public final class Figure8UnsafeAndSafe implements Scenario {
         other.network().release();
         other.settle();
         other.show();
-        other.expect("S1 has committed both", () -> other.server(1).raft().log().commitIndex() == 3);
+        other.expect("S1 has committed both", other.log(1).commitIndex() == 3);
         other.say("S1 crashes, and S5 restarts. It learns the current term, and asks whether it would be elected.");
         crashS1AndBringBackS5(other);
         other.offstage("S2, S3 and S4 refuse.", () -> {
             letOnlyS1AndS5Win(other);
             other.passUntil(
                     "S5 asks in term 4",
-                    () -> other.server(5).raft().role() == RoleName.PRE_CANDIDATE
-                            && other.server(5).raft().currentTerm() == 4);
-            other.pass(Stage.HEARTBEAT_INTERVAL);
+                    () -> other.raft(5).role() == RoleName.PRE_CANDIDATE
+                            && other.raft(5).currentTerm() == 4);
+            other.passHeartbeats(1);
             other.network().heal();
         });
-        other.expect("S5 is not elected", () -> !other.server(5).isLeader());
-        other.offstage(
-                "Another server is.",
-                () -> other.passUntil(
-                        "S2, S3 or S4 leads",
-                        () -> other.server(2).isLeader()
-                                || other.server(3).isLeader()
-                                || other.server(4).isLeader()));
+        other.expect("S5 is not elected", !other.server(5).isLeader());
+        other.offstage("Another server is.", () -> other.passUntilLeader(2, 3, 4));
         other.settle();
         other.show();
-        other.expect("all running servers have the entry of term 2", () -> copies(other) == 4);
+        other.expect("all running servers have the entry of term 2", copies(other) == 4);
     }
 
     /** Plays (a) to (c): the entry is on S1, S2 and S3, and S1 leads term 4. */
@@ -94,19 +88,17 @@ public final class Figure8UnsafeAndSafe implements Scenario {
             stage.awaitLeader(5);
             network.hold(AppendEntries.class);
             stage.server(5).transferTo(1);
-            stage.passUntil("S1 leads", stage.server(1)::isLeader);
-            stage.settle();
+            stage.awaitLeader(1);
         });
         stage.say("(a) The first entry of S1 reaches S2. Messages from S1 to the others are lost.");
-        network.deliver(1, 2);
-        stage.settle();
+        stage.deliver(1, 2);
         network.dropAll();
 
         stage.say("(b) S1 crashes.");
         stage.server(1).crash();
         stage.offstage(
                 "S5 wins term 3 with the votes of S3 and S4, and appends an entry of its own.",
-                () -> stage.passUntil("S5 leads", stage.server(5)::isLeader));
+                () -> stage.passUntilLeader(5));
         stage.show();
         stage.say("S5 crashes before it can send its entry.");
         stage.server(5).crash();
@@ -116,25 +108,20 @@ public final class Figure8UnsafeAndSafe implements Scenario {
         stage.server(1).start();
         stage.offstage("It learns the current term, and wins term 4.", () -> letWin(stage, 1));
         stage.say("It continues to replicate, and S3 gets the entry of term 2, too.");
-        network.deliver(1, 3);
-        stage.settle();
-        network.deliver(1, 3);
-        stage.settle();
+        stage.deliver(1, 3);
+        stage.deliver(1, 3);
         stage.say("The response to a heartbeat tells S1 that S2 has the entry as well.");
         network.drop(1, 2);
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
-        network.deliver(1, 2);
-        stage.settle();
+        stage.passHeartbeats(1);
+        stage.deliver(1, 2);
         stage.show();
-        stage.expect("three of five have the entry of term 2", () -> copies(stage) == 3);
-        stage.expect(
-                "S1 has not committed it", () -> stage.server(1).raft().log().commitIndex() < 2);
+        stage.expect("three of five have the entry of term 2", copies(stage) == 3);
+        stage.expect("S1 has not committed it", stage.log(1).commitIndex() < 2);
     }
 
     private static void crashS1AndBringBackS5(Stage stage) {
         stage.server(1).crash();
-        stage.network().dropAll();
-        stage.network().release();
+        stage.network().dropAllAndRelease();
         stage.server(5).start();
     }
 
@@ -156,7 +143,7 @@ public final class Figure8UnsafeAndSafe implements Scenario {
     private static long copies(Stage stage) {
         return LongStream.rangeClosed(1, 5)
                 .filter(id -> stage.server(id).isRunning())
-                .filter(id -> stage.server(id).raft().log().contains(ENTRY))
+                .filter(id -> stage.log(id).contains(ENTRY))
                 .count();
     }
 }

@@ -37,17 +37,16 @@ public final class FirstElection implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3);
-        stage.patience(1, 2, 3);
         stage.start();
         stage.show();
 
         stage.say(
                 "There are no heartbeats, because there is no leader. S1 is the first whose election timeout elapses.");
-        stage.passUntil("S1 leads", stage.server(1)::isLeader);
-        stage.expect("S1 leads term 1", () -> stage.server(1).raft().currentTerm() == 1);
+        stage.passUntilLeader(1);
+        stage.expect("S1 leads term 1", stage.raft(1).currentTerm() == 1);
 
         stage.say("S1 leads, but the others do not know that yet. Its first entry will tell them.");
-        stage.expect("S2 knows no leader", () -> stage.server(2).raft().leader() == 0);
+        stage.expect("S2 knows no leader", stage.raft(2).leader() == 0);
         stage.settle();
         stage.show();
         for (long id = 1; id <= 3; id++) {
@@ -56,9 +55,7 @@ public final class FirstElection implements Scenario {
 
         stage.say("As long as heartbeats arrive, there are no further elections.");
         stage.pass(Duration.ofSeconds(3));
-        stage.expect(
-                "S1 still leads term 1",
-                () -> stage.server(1).isLeader() && stage.server(1).raft().currentTerm() == 1);
-        stage.expect("S3 is a follower", () -> stage.server(3).raft().role() == RoleName.FOLLOWER);
+        stage.expect("S1 still leads term 1", stage.server(1).leads(1));
+        stage.expect("S3 is a follower", stage.raft(3).role() == RoleName.FOLLOWER);
     }
 }

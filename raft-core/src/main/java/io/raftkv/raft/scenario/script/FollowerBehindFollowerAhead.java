@@ -41,7 +41,6 @@ public final class FollowerBehindFollowerAhead implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(7);
-        stage.patience(1, 2, 3, 4, 5, 6, 7);
         stage.server(1).haveLog(7, 1, 1, 1, 4, 4, 5, 5, 6, 6, 6);
         stage.server(2).haveLog(6, 1, 1, 1, 4, 4, 5, 5, 6, 6);
         stage.server(3).haveLog(4, 1, 1, 1, 4);
@@ -51,11 +50,9 @@ public final class FollowerBehindFollowerAhead implements Scenario {
         stage.server(7).haveLog(3, 1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3);
         stage.start();
         stage.show();
-        stage.offstage(
-                "S1 times out first and requests votes in term 8.",
-                () -> stage.passUntil("S1 leads", stage.server(1)::isLeader));
+        stage.offstage("S1 times out first and requests votes in term 8.", () -> stage.passUntilLeader(1));
         stage.show();
-        stage.expect("S1 leads term 8", () -> stage.server(1).raft().currentTerm() == 8);
+        stage.expect("S1 leads term 8", stage.raft(1).currentTerm() == 8);
 
         stage.say("S1 has appended its first entry of term 8, and sends it to all servers.");
         stage.settle();
@@ -65,7 +62,6 @@ public final class FollowerBehindFollowerAhead implements Scenario {
         }
         stage.expect(
                 "S4 and S5 have not voted for S1",
-                () -> stage.server(4).raft().votedFor() != 1
-                        && stage.server(5).raft().votedFor() != 1);
+                stage.raft(4).votedFor() != 1 && stage.raft(5).votedFor() != 1);
     }
 }

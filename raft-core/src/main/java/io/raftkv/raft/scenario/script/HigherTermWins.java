@@ -5,7 +5,6 @@ import io.raftkv.raft.scenario.Lesson;
 import io.raftkv.raft.scenario.Request;
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
-import java.time.Duration;
 
 /** A leader that was suspended learns from the first response that it has been replaced (P 5.1). */
 public final class HigherTermWins implements Scenario {
@@ -31,9 +30,7 @@ public final class HigherTermWins implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 becomes the leader, as in first-election.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 becomes the leader, as in first-election.");
 
         stage.say("S1 is suspended. The others wait for its heartbeats in vain.");
         stage.server(1).suspend();
@@ -41,7 +38,7 @@ public final class HigherTermWins implements Scenario {
         stage.show();
         stage.expect(
                 "both S1 and S2 believe that they lead",
-                () -> stage.server(1).isLeader() && stage.server(2).isLeader());
+                stage.server(1).isLeader() && stage.server(2).isLeader());
 
         stage.say("S1 resumes and receives a client's command. Messages from S2 to S1 are delayed.");
         stage.network().hold(2, 1);
@@ -50,10 +47,9 @@ public final class HigherTermWins implements Scenario {
         stage.settle();
         stage.expect(
                 "S1 is a follower of term 2",
-                () -> stage.server(1).raft().role() == RoleName.FOLLOWER
-                        && stage.server(1).raft().currentTerm() == 2);
+                stage.raft(1).role() == RoleName.FOLLOWER && stage.raft(1).currentTerm() == 2);
         stage.network().release();
-        stage.pass(Duration.ofMillis(300));
+        stage.passHeartbeats(3);
         stage.show();
         stage.expect("the client of S1 was told that the outcome is unknown", request::isUnknown);
         stage.expectLog(1, stage.server(2).view().cells());

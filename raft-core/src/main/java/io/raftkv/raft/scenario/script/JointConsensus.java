@@ -37,37 +37,27 @@ public final class JointConsensus implements Scenario {
     public void play(Stage stage) {
         stage.cast(3);
         stage.castNew(4);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.say("S4 should replace S1.");
         stage.network().hold(1, 3);
         stage.network().hold(1, 4);
         stage.server(1).change(new MembershipChange.Step.Remove(1), new MembershipChange.Step.AddVoter(4, "S4"));
         stage.settle();
         stage.show();
-        stage.expect(
-                "S1 uses C_old,new",
-                () -> stage.server(1).raft().configuration().isJoint());
-        stage.expect(
-                "S2 uses it, too", () -> stage.server(2).raft().configuration().isJoint());
-        stage.expect(
-                "S1 and S2 alone cannot commit it",
-                () -> stage.server(1).raft().log().commitIndex() == 1);
+        stage.expect("S1 uses C_old,new", stage.raft(1).configuration().isJoint());
+        stage.expect("S2 uses it, too", stage.raft(2).configuration().isJoint());
+        stage.expect("S1 and S2 alone cannot commit it", stage.log(1).commitIndex() == 1);
 
         stage.say("The messages from S1 to S3 and S4 arrive.");
         stage.network().release();
         stage.settle();
         stage.show();
-        stage.expect("S1 no longer leads", () -> stage.server(1).raft().role() == RoleName.FOLLOWER);
-        stage.passUntil(
-                "one of the new servers leads",
-                () -> stage.server(2).isLeader()
-                        || stage.server(3).isLeader()
-                        || stage.server(4).isLeader());
+        stage.expect("S1 no longer leads", stage.raft(1).role() == RoleName.FOLLOWER);
+        stage.passUntilLeader(2, 3, 4);
         stage.settle();
         stage.show();
         stage.expect(
                 "S2, S3 and S4 are the cluster",
-                () -> stage.server(4).raft().configuration().voters().equals(List.of(2L, 3L, 4L)));
+                stage.raft(4).configuration().voters().equals(List.of(2L, 3L, 4L)));
     }
 }

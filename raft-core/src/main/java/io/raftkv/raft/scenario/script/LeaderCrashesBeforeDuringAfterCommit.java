@@ -42,56 +42,45 @@ public final class LeaderCrashesBeforeDuringAfterCommit implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.say("The first run: S1 crashes before any other server has the entry.");
-        lead(stage);
+        stage.beginWithLeader("S1 leads.");
         stage.network().hold(AppendEntries.class);
         Request before = stage.server(1).propose("n+=1");
-        stage.expect(
-                "the entry is in the log of S1",
-                () -> stage.server(1).raft().log().lastIndex() == 2);
+        stage.expect("the entry is in the log of S1", stage.log(1).lastIndex() == 2);
         crashAndElectS2(stage);
         stage.expect("the client has no answer", before::isPending);
         stage.say("S1 restarts.");
         stage.server(1).start();
         stage.pass(Stage.ELECTION_TIMEOUT);
         stage.show();
-        stage.expect("n does not exist", () -> stage.server(1).value("n").isEmpty());
+        stage.expect("n does not exist", stage.server(1).value("n").isEmpty());
 
         Stage second = stage.another();
         second.say("The second run: S1 crashes when S2 has the entry, before S2's response arrives.");
-        lead(second);
+        second.beginWithLeader("S1 leads.");
         second.network().hold(2, 1);
         second.network().hold(1, 3);
-        Request during = second.server(1).propose("n+=1");
-        second.settle();
+        Request during = second.write(1, "n+=1");
         crashAndElectS2(second);
         second.expect("the client has no answer", during::isPending);
-        second.expect("n is 1", () -> second.server(2).value("n").equals("1"));
+        second.expect("n is 1", second.server(2).value("n").equals("1"));
 
         Stage third = stage.another();
         third.say("The third run: S1 crashes just after it has answered.");
-        lead(third);
+        third.beginWithLeader("S1 leads.");
         third.network().hold(1, 3);
         Request after = third.server(1).propose("n+=1");
         third.passUntil("the client has its answer", after::isDone);
         third.expect(
-                "S2 does not know that the entry is committed",
-                () -> third.server(2).raft().log().commitIndex() == 1);
+                "S2 does not know that the entry is committed", third.log(2).commitIndex() == 1);
         crashAndElectS2(third);
-        third.expect("the client knows that n is 1", () -> after.told().equals("n=1"));
-        third.expect("n is 1", () -> third.server(3).value("n").equals("1"));
-    }
-
-    private static void lead(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        third.expect("the client knows that n is 1", after.told().equals("n=1"));
+        third.expect("n is 1", third.server(3).value("n").equals("1"));
     }
 
     private static void crashAndElectS2(Stage stage) {
         stage.server(1).crash();
-        stage.network().dropAll();
-        stage.network().release();
-        stage.offstage("S2 is elected.", () -> stage.passUntil("S2 leads", stage.server(2)::isLeader));
+        stage.network().dropAllAndRelease();
+        stage.offstage("S2 is elected.", () -> stage.passUntilLeader(2));
         stage.settle();
         stage.show();
     }

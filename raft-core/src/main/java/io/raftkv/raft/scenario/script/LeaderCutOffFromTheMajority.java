@@ -5,7 +5,6 @@ import io.raftkv.raft.scenario.Lesson;
 import io.raftkv.raft.scenario.Request;
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
-import java.time.Duration;
 
 /** A leader that receives no responses from a majority steps down (D 6.2). */
 public final class LeaderCutOffFromTheMajority implements Scenario {
@@ -31,28 +30,25 @@ public final class LeaderCutOffFromTheMajority implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.say("S1 is disconnected.");
         stage.network().isolate(1L);
         Request lost = stage.server(1).propose("x=1");
         stage.say("S1 waits for responses.");
-        stage.passUntil("S1 steps down", () -> stage.server(1).raft().role() == RoleName.FOLLOWER);
+        stage.passUntil("S1 steps down", () -> stage.raft(1).role() == RoleName.FOLLOWER);
         stage.settle();
         stage.show();
         stage.expect("the client was told that the outcome is unknown", lost::isUnknown);
 
         stage.offstage("The others elect S2.", () -> stage.awaitLeader(2));
-        Request done = stage.server(2).propose("x=2");
-        stage.settle();
+        Request done = stage.write(2, "x=2");
         stage.expect("x is 2", done::isDone);
 
         stage.say("S1 is connected again.");
         stage.network().heal();
-        stage.pass(Duration.ofMillis(300));
+        stage.passHeartbeats(3);
         stage.show();
         stage.expectLog(1, stage.server(2).view().cells());
-        stage.expect("S1 has x=2", () -> stage.server(1).value("x").equals("2"));
+        stage.expect("S1 has x=2", stage.server(1).value("x").equals("2"));
     }
 }

@@ -35,36 +35,30 @@ public final class LeadershipTransfer implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads, and x is 1. S2 does not have that entry yet.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads, and x is 1. S2 does not have that entry yet.", () -> {
             stage.network().hold(1, 2);
-            stage.server(1).propose("x=1");
-            stage.settle();
+            stage.write(1, "x=1");
         });
         stage.show();
         stage.say("S1 should transfer its leadership to S2. Meanwhile, a client sets x to 2.");
         Request transfer = stage.server(1).transferTo(2);
-        Request write = stage.server(1).propose("x=2");
-        stage.settle();
+        Request write = stage.write(1, "x=2");
         stage.expect(
-                "S1 accepts no commands",
-                () -> write.isPending() && stage.server(1).raft().isHandingOver());
+                "S1 accepts no commands", write.isPending() && stage.raft(1).isHandingOver());
 
         stage.say("The messages from S1 to S2 arrive.");
         stage.network().release();
-        stage.passUntil("S2 starts an election", () -> stage.server(2).raft().role() == RoleName.CANDIDATE);
+        stage.passUntil("S2 starts an election", () -> stage.raft(2).role() == RoleName.CANDIDATE);
         Duration begin = stage.now();
-        stage.passUntil("S2 leads", stage.server(2)::isLeader);
+        stage.passUntilLeader(2);
         Duration gap = stage.now().minus(begin);
-        stage.expect("S2 leads term 2 less than 5 ms later", () -> gap.toMillis() < 5);
+        stage.expect("S2 leads term 2 less than 5 ms later", gap.toMillis() < 5);
 
         stage.say("The waiting command is forwarded to the new leader.");
         stage.passUntil("the client has its answer", write::isDone);
         stage.settle();
         stage.show();
         stage.expect("the operator was told that S2 leads", transfer::isDone);
-        stage.expect("x is 2", () -> stage.server(1).value("x").equals("2"));
+        stage.expect("x is 2", stage.server(1).value("x").equals("2"));
     }
 }

@@ -34,12 +34,9 @@ public final class LearnerCatchesUpIsPromoted implements Scenario {
     public void play(Stage stage) {
         stage.cast(3);
         stage.castNew(4);
-        stage.start();
-        stage.offstage("S1 leads, and x was set to 1, 2 and 3.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads, and x was set to 1, 2 and 3.", () -> {
             for (int i = 1; i <= 3; i++) {
-                stage.server(1).propose("x=" + i);
-                stage.settle();
+                stage.write(1, "x=" + i);
             }
         });
         stage.say("S4 joins. Messages from S1 to S4 are held for now.");
@@ -48,24 +45,20 @@ public final class LearnerCatchesUpIsPromoted implements Scenario {
         stage.settle();
         stage.expect(
                 "S4 is a member without a vote",
-                () -> stage.server(1).raft().configuration().joining().contains(4L) && join.isDone());
+                stage.raft(1).configuration().joining().contains(4L) && join.isDone());
 
         stage.say("S3 crashes.");
         stage.server(3).crash();
-        Request write = stage.server(1).propose("x=4");
-        stage.settle();
+        Request write = stage.write(1, "x=4");
         stage.show();
         stage.expect("S1 and S2 are enough", write::isDone);
 
         stage.say("The messages from S1 to S4 arrive.");
         stage.network().release();
-        stage.passUntil(
-                "S4 has a vote", () -> stage.server(4).raft().configuration().isVoter(4));
+        stage.passUntil("S4 has a vote", () -> stage.raft(4).configuration().isVoter(4));
         stage.pass(Duration.ofMillis(50));
         stage.show();
-        stage.expect("S4 has x=4", () -> stage.server(4).value("x").equals("4"));
-        stage.expect(
-                "the change is complete",
-                () -> !stage.server(1).raft().configuration().isJoint());
+        stage.expect("S4 has x=4", stage.server(4).value("x").equals("4"));
+        stage.expect("the change is complete", !stage.raft(1).configuration().isJoint());
     }
 }

@@ -5,7 +5,6 @@ import io.raftkv.raft.scenario.Lesson;
 import io.raftkv.raft.scenario.Request;
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
-import java.time.Duration;
 
 /** Lease reads are fast, but stale if a clock is wrong (D 6.4.1). Negative control. */
 public final class LeaseReadGoodClocksAndADriftingClock implements Scenario {
@@ -48,30 +47,27 @@ public final class LeaseReadGoodClocksAndADriftingClock implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3, config -> config.withReadPolicy(new ReadPolicy.Lease(ALLOWED_DRIFT)));
-        stage.start();
-        stage.offstage("S1 leads, and x is 1.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads, and x is 1.", () -> {
             stage.server(1).propose("x=1");
-            stage.pass(Duration.ofMillis(300));
+            stage.passHeartbeats(3);
         });
         stage.say("A client of S1 reads x.");
         Request good = stage.server(1).read("x");
         stage.expect("the client has its answer before any time has passed", good::isDone);
-        stage.expect("x is 1", () -> good.told().equals("x=1"));
+        stage.expect("x is 1", good.told().equals("x=1"));
 
         stage.say("The clock of S1 becomes slow, and S1 is disconnected.");
         stage.server(1).clock().goAt(RATE_OF_THE_BAD_CLOCK);
         stage.network().isolate(1L);
         stage.offstage("The others elect S2, and a client of S2 sets x to 2.", () -> {
             stage.awaitLeader(2);
-            Request write = stage.server(2).propose("x=2");
-            stage.settle();
+            Request write = stage.write(2, "x=2");
             stage.expect("the client of S2 knows that x is 2", write::isDone);
         });
         stage.show();
         stage.say("A client of S1 reads x.");
         Request bad = stage.server(1).read("x");
         stage.expect("the client has its answer before any time has passed", bad::isDone);
-        stage.expect("the read is stale", () -> bad.told().equals("x=1"));
+        stage.expect("the read is stale", bad.told().equals("x=1"));
     }
 }

@@ -57,18 +57,13 @@ public final class LostLeaseHolderFencingToken implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.say("A takes the lock.");
-        Request lockOfA = stage.server(1).propose("lock?=A");
-        stage.settle();
+        Request lockOfA = stage.write(1, "lock?=A");
         stage.say("A is paused. Its lease expires, and the servers delete the lock. B takes it.");
-        stage.server(1).propose("lock-");
-        stage.settle();
-        Request lockOfB = stage.server(2).propose("lock?=B");
-        stage.settle();
-        stage.expect("B holds the lock", () -> stage.server(1).value("lock").equals("B"));
+        stage.write(1, "lock-");
+        Request lockOfB = stage.write(2, "lock?=B");
+        stage.expect("B holds the lock", stage.server(1).value("lock").equals("B"));
         long tokenOfA = token(lockOfA);
         long tokenOfB = token(lockOfB);
         stage.expect(

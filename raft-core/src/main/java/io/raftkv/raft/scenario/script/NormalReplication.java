@@ -33,9 +33,7 @@ public final class NormalReplication implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.show();
 
         stage.say("A client of S1 sets x to 1. Messages from S1 to S3 are held for now.");
@@ -45,17 +43,14 @@ public final class NormalReplication implements Scenario {
         stage.passUntil("the client has its answer", request::isDone);
         stage.show();
         stage.expect(
-                "S1 has committed entry 2 and applied it",
-                () -> leader.value("x").equals("1"));
-        stage.expect("S2 has the entry", () -> stage.server(2).raft().log().lastIndex() == 2);
-        stage.expect(
-                "S2 does not know that it is committed",
-                () -> stage.server(2).raft().log().commitIndex() == 1);
-        stage.expect("S3 does not have it", () -> stage.server(3).raft().log().lastIndex() == 1);
+                "S1 has committed entry 2 and applied it", leader.value("x").equals("1"));
+        stage.expect("S2 has the entry", stage.log(2).lastIndex() == 2);
+        stage.expect("S2 does not know that it is committed", stage.log(2).commitIndex() == 1);
+        stage.expect("S3 does not have it", stage.log(3).lastIndex() == 1);
 
         stage.say("The next message informs S2.");
         stage.settle();
-        stage.expect("S2 has x=1", () -> stage.server(2).value("x").equals("1"));
+        stage.expect("S2 has x=1", stage.server(2).value("x").equals("1"));
 
         stage.say("Now the messages to S3 arrive, and a client sends a command to S2, which is not the leader.");
         stage.network().release();
@@ -64,7 +59,7 @@ public final class NormalReplication implements Scenario {
         stage.passUntil("the client of S2 has its answer", forwarded::isDone);
         stage.settle();
         stage.show();
-        stage.expect("all servers have x=2", () -> everybodyHas(stage, "2"));
+        stage.expect("all servers have x=2", everybodyHas(stage, "2"));
     }
 
     private static boolean everybodyHas(Stage stage, String value) {

@@ -43,9 +43,7 @@ public final class ReadIndex implements Scenario {
         stage.cast(3);
         stage.start();
         stage.network().hold(AppendEntries.class);
-        stage.offstage(
-                "S1 is elected. Its first entry is delayed.",
-                () -> stage.passUntil("S1 leads", stage.server(1)::isLeader));
+        stage.offstage("S1 is elected. Its first entry is delayed.", () -> stage.passUntilLeader(1));
         Request first = stage.server(1).read("x");
         stage.expect("the read has to wait", first::isPending);
         stage.say("The entry arrives. When it is committed, the round for the read can start.");
@@ -54,7 +52,7 @@ public final class ReadIndex implements Scenario {
         stage.settle();
 
         stage.say("Three clients read at the same time.");
-        long lastIndex = stage.server(1).raft().log().lastIndex();
+        long lastIndex = stage.log(1).lastIndex();
         var reads = List.of(
                 stage.server(1).read("x"),
                 stage.server(1).read("y"),
@@ -62,10 +60,10 @@ public final class ReadIndex implements Scenario {
         stage.passUntil("the first client has its answer", reads.get(0)::isDone);
         stage.expect(
                 "the others wait for the next round",
-                () -> reads.get(1).isPending() && reads.get(2).isPending());
+                reads.get(1).isPending() && reads.get(2).isPending());
         stage.settle();
-        stage.expect("all clients have their answers", () -> reads.stream().allMatch(Request::isDone));
-        stage.expect("nothing was appended", () -> stage.server(1).raft().log().lastIndex() == lastIndex);
+        stage.expect("all clients have their answers", reads.stream().allMatch(Request::isDone));
+        stage.expect("nothing was appended", stage.log(1).lastIndex() == lastIndex);
 
         stage.say("A client reads at S3, which is a follower.");
         Request atFollower = stage.server(3).read("x");

@@ -33,37 +33,30 @@ public final class RemovedServerKeepsCampaigning implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.say("S3 is disconnected, and is removed.");
         stage.network().isolate(3L);
         Request change = stage.server(1).change(new MembershipChange.Step.Remove(3));
         stage.settle();
         stage.expect("S1 and S2 are the cluster", change::isDone);
         stage.expect(
-                "S3 considers itself a member",
-                () -> stage.server(3).raft().configuration().isVoter(3));
+                "S3 considers itself a member", stage.raft(3).configuration().isVoter(3));
 
         stage.say("S3 is connected again.");
         stage.network().heal();
-        stage.passUntil("S3 times out", () -> stage.server(3).raft().role() == RoleName.PRE_CANDIDATE);
+        stage.passUntil("S3 times out", () -> stage.raft(3).role() == RoleName.PRE_CANDIDATE);
         stage.settle();
         stage.offstage("This continues.", () -> stage.pass(Duration.ofSeconds(8)));
-        stage.expect("S1 has led term 1 all the time", () -> leadsTermOne(stage));
+        stage.expect("S1 has led term 1 all the time", stage.server(1).leads(1));
 
         stage.say("S3 crashes and restarts in term 9, like a server that starts elections without asking first.");
         stage.server(3).crash();
         stage.server(3).haveTerm(9);
         stage.server(3).start();
-        stage.passUntil("S3 times out", () -> stage.server(3).raft().role() == RoleName.PRE_CANDIDATE);
+        stage.passUntil("S3 times out", () -> stage.raft(3).role() == RoleName.PRE_CANDIDATE);
         stage.settle();
         stage.offstage("This continues.", () -> stage.pass(Duration.ofSeconds(8)));
         stage.show();
-        stage.expect("S1 has led term 1 all the time", () -> leadsTermOne(stage));
-    }
-
-    private static boolean leadsTermOne(Stage stage) {
-        return stage.server(1).isLeader() && stage.server(1).raft().currentTerm() == 1;
+        stage.expect("S1 has led term 1 all the time", stage.server(1).leads(1));
     }
 }

@@ -48,17 +48,15 @@ public final class SingleStepChangeAtTheStartOfATerm implements Scenario {
         stage.say("Two ways to change one of four servers, and a majority for each.");
         var added = Configuration.of(1L, 2L, 3L, 4L, 5L);
         var removed = Configuration.of(2L, 3L, 4L);
-        stage.expect("S1, S4 and S5 are a majority of the five", () -> added.isMajority(Set.of(1L, 4L, 5L)::contains));
-        stage.expect("S2 and S3 are a majority of the three", () -> removed.isMajority(Set.of(2L, 3L)::contains));
+        stage.expect("S1, S4 and S5 are a majority of the five", added.isMajority(Set.of(1L, 4L, 5L)::contains));
+        stage.expect("S2 and S3 are a majority of the three", removed.isMajority(Set.of(2L, 3L)::contains));
         stage.say("These majorities have no server in common.");
 
         stage.cast(4);
         stage.castNew(5);
         stage.start();
         stage.network().hold(AppendEntries.class);
-        stage.offstage(
-                "S1 is elected. Its first entry is delayed.",
-                () -> stage.passUntil("S1 leads", stage.server(1)::isLeader));
+        stage.offstage("S1 is elected. Its first entry is delayed.", () -> stage.passUntilLeader(1));
         stage.say("S1 is asked at once to add S5.");
         Request early = stage.server(1).change(new MembershipChange.Step.AddVoter(5, "S5"));
         stage.expect("S1 refuses", early::hasFailed);
@@ -66,14 +64,11 @@ public final class SingleStepChangeAtTheStartOfATerm implements Scenario {
         stage.say("The entry arrives.");
         stage.network().release();
         stage.settle();
-        stage.expect(
-                "S1 has committed an entry of its term",
-                () -> stage.server(1).raft().log().commitIndex() == 1);
+        stage.expect("S1 has committed an entry of its term", stage.log(1).commitIndex() == 1);
         Request later = stage.server(1).change(new MembershipChange.Step.AddVoter(5, "S5"));
         stage.settle();
         stage.show();
         stage.expect("now the change succeeds", later::isDone);
-        stage.expect(
-                "S5 has a vote", () -> stage.server(5).raft().configuration().isVoter(5));
+        stage.expect("S5 has a vote", stage.raft(5).configuration().isVoter(5));
     }
 }

@@ -3,7 +3,6 @@ package io.raftkv.raft.scenario.script;
 import io.raftkv.raft.scenario.Lesson;
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
-import java.time.Duration;
 
 /** A follower needs entries that were discarded, so it receives a snapshot (P 7). */
 public final class SnapshotForASlowFollower implements Scenario {
@@ -32,38 +31,32 @@ public final class SnapshotForASlowFollower implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.persistEvery(3);
-        stage.cast(3, config -> config.withRetainedEntries(0));
-        stage.start();
-        stage.offstage("S1 leads. S3 is disconnected. x, y and z are set several times.", () -> {
-            stage.awaitLeader(1);
+        stage.castWithShortLogs(3);
+        stage.beginWithLeader("S1 leads. S3 is disconnected. x, y and z are set several times.", () -> {
             stage.network().isolate(3L);
             for (int i = 1; i <= 3; i++) {
                 for (String key : new String[] {"x", "y", "z"}) {
-                    stage.server(1).propose(key + "=" + i);
-                    stage.settle();
+                    stage.write(1, key + "=" + i);
                 }
             }
         });
         stage.show();
         stage.expect(
                 "the log of S1 no longer has the entries that S3 lacks",
-                () -> stage.server(1).raft().log().firstIndex()
-                        > stage.server(3).raft().log().lastIndex() + 1);
+                stage.log(1).firstIndex() > stage.log(3).lastIndex() + 1);
 
         stage.say("S3 is connected again.");
         stage.network().heal();
         stage.passUntil("S3 has everything", () -> stage.server(3).value("z").equals("3"));
-        stage.pass(Duration.ofMillis(200));
+        stage.passHeartbeats(2);
         stage.show();
         stage.expect(
                 "the log of S3 is empty, and begins after entry 10",
-                () -> stage.server(3).raft().log().firstIndex() == 11);
+                stage.log(3).firstIndex() == 11);
 
         stage.say("The next entry is replicated as usual.");
-        stage.server(1).propose("x=4");
-        stage.settle();
+        stage.write(1, "x=4");
         stage.show();
-        stage.expect("S3 has x=4", () -> stage.server(3).value("x").equals("4"));
+        stage.expect("S3 has x=4", stage.server(3).value("x").equals("4"));
     }
 }

@@ -37,8 +37,8 @@ public final class SplitVote implements Scenario {
         stage.say("All messages are held until the script delivers them.");
         Network network = stage.network();
         network.holdAll();
-        stage.passUntil("S1 times out", () -> stage.server(1).raft().role() == RoleName.PRE_CANDIDATE);
-        stage.passUntil("S4 times out", () -> stage.server(4).raft().role() == RoleName.PRE_CANDIDATE);
+        stage.passUntil("S1 times out", () -> stage.raft(1).role() == RoleName.PRE_CANDIDATE);
+        stage.passUntil("S4 times out", () -> stage.raft(4).role() == RoleName.PRE_CANDIDATE);
         stage.say("Would S2 and S3 vote for S1? For S4? They answer yes to both, because a pre-vote is not binding.");
         for (long asked : List.of(2L, 3L)) {
             network.deliver(1, asked);
@@ -49,8 +49,7 @@ public final class SplitVote implements Scenario {
         network.drop(1, 4);
         network.drop(4, 1);
         stage.expect(
-                "S1 and S4 are candidates in term 1",
-                () -> isCandidate(stage.server(1)) && isCandidate(stage.server(4)));
+                "S1 and S4 are candidates in term 1", isCandidate(stage.server(1)) && isCandidate(stage.server(4)));
 
         stage.say("Now the real votes. S1's request is the first to reach S2, and S4's is the first to reach S3.");
         network.deliver(1, 2);
@@ -59,17 +58,17 @@ public final class SplitVote implements Scenario {
         network.release();
         stage.settle();
         stage.show();
-        stage.expect("S2 has voted for S1", () -> stage.server(2).raft().votedFor() == 1);
-        stage.expect("S3 has voted for S4", () -> stage.server(3).raft().votedFor() == 4);
+        stage.expect("S2 has voted for S1", stage.raft(2).votedFor() == 1);
+        stage.expect("S3 has voted for S4", stage.raft(3).votedFor() == 4);
         stage.expect(
                 "no server leads term 1",
-                () -> !stage.server(1).isLeader() && !stage.server(4).isLeader());
+                !stage.server(1).isLeader() && !stage.server(4).isLeader());
 
         stage.say("Two votes each, and only chance can break the tie. Which new election timeout elapses first?");
         stage.awaitLeader(1);
         stage.show();
-        stage.expect("S1 leads term 2", () -> stage.server(1).raft().currentTerm() == 2);
-        stage.expect("S4 follows it", () -> stage.server(4).raft().leader() == 1);
+        stage.expect("S1 leads term 2", stage.raft(1).currentTerm() == 2);
+        stage.expect("S4 follows it", stage.raft(4).leader() == 1);
     }
 
     private static boolean isCandidate(Server server) {

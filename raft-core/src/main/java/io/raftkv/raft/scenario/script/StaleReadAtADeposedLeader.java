@@ -30,19 +30,12 @@ public final class StaleReadAtADeposedLeader implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads, and x is 1.", () -> {
-            stage.awaitLeader(1);
-            stage.server(1).propose("x=1");
-            stage.settle();
-        });
+        stage.beginWithLeader("S1 leads, and x is 1.", () -> stage.write(1, "x=1"));
         stage.say("S1 is suspended.");
         stage.server(1).suspend();
         stage.offstage("S2 is elected, and a client of S2 sets x to 2.", () -> {
             stage.awaitLeader(2);
-            Request write = stage.server(2).propose("x=2");
-            stage.settle();
+            Request write = stage.write(2, "x=2");
             stage.expect("the client of S2 knows that x is 2", write::isDone);
         });
         stage.show();
@@ -51,13 +44,13 @@ public final class StaleReadAtADeposedLeader implements Scenario {
         stage.server(1).goOn();
         stage.expect("S1 believes that it leads", stage.server(1)::isLeader);
         String naive = stage.server(1).readHere("x");
-        stage.expect("the read is stale", () -> naive.equals("1"));
+        stage.expect("the read is stale", naive.equals("1"));
 
         stage.say("Now the correct way: S1 asks whether it still leads.");
         Request read = stage.server(1).read("x");
         stage.passUntil("the client has its answer", read::isDone);
         stage.show();
-        stage.expect("S1 knows that it does not lead", () -> !stage.server(1).isLeader());
-        stage.expect("x is 2", () -> read.told().equals("x=2"));
+        stage.expect("S1 knows that it does not lead", !stage.server(1).isLeader());
+        stage.expect("x is 2", read.told().equals("x=2"));
     }
 }

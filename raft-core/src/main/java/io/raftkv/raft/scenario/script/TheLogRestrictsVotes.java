@@ -35,32 +35,27 @@ public final class TheLogRestrictsVotes implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads. S3 is disconnected, and a client of S1 sets x to 1.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads. S3 is disconnected, and a client of S1 sets x to 1.", () -> {
             stage.patience(3, 2, 1);
             stage.pass(Duration.ofMillis(150));
             stage.network().isolate(3L);
         });
-        Request request = stage.server(1).propose("x=1");
-        stage.settle();
+        Request request = stage.write(1, "x=1");
         stage.show();
         stage.expect("the client knows that x is 1", request::isDone);
 
         stage.say("S1 crashes, and S3 is connected again.");
         stage.server(1).crash();
         stage.network().heal();
-        stage.passUntil("S3 times out", () -> stage.server(3).raft().role() == RoleName.PRE_CANDIDATE);
+        stage.passUntil("S3 times out", () -> stage.raft(3).role() == RoleName.PRE_CANDIDATE);
         stage.settle();
-        stage.expect("S3 cannot win", () -> stage.server(3).raft().role() == RoleName.PRE_CANDIDATE);
-        stage.expect(
-                "it has not even raised its term", () -> stage.server(3).raft().currentTerm() == 1);
+        stage.expect("S3 cannot win", stage.raft(3).role() == RoleName.PRE_CANDIDATE);
+        stage.expect("it has not even raised its term", stage.raft(3).currentTerm() == 1);
 
         stage.say("S2 times out later, but its log is longer.");
         stage.awaitLeader(2);
         stage.show();
         stage.expectLog(3, stage.server(2).view().cells());
-        stage.expect("S3 has x=1, too", () -> stage.server(3).value("x").equals("1"));
+        stage.expect("S3 has x=1, too", stage.server(3).value("x").equals("1"));
     }
 }

@@ -6,7 +6,6 @@ import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Server;
 import io.raftkv.raft.scenario.Stage;
 import io.raftkv.raft.sim.SimulatedDisk;
-import java.time.Duration;
 
 /** What recovery may discard, and what it must never discard. */
 public final class TornLogTailAgainstADamagedMiddle implements Scenario {
@@ -41,28 +40,22 @@ public final class TornLogTailAgainstADamagedMiddle implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads, and x was set to 1 and 2.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads, and x was set to 1 and 2.", () -> {
             stage.server(1).propose("x=1");
-            stage.server(1).propose("x=2");
-            stage.settle();
+            stage.write(1, "x=2");
         });
         Server torn = stage.server(3);
         stage.say("Now x is set to a large value. S3 loses power while it writes the entry.");
         stage.network().hold(3, 1);
         torn.disk().lieAboutForce();
-        stage.server(1).propose("x=" + LARGE_VALUE);
-        stage.settle();
+        stage.write(1, "x=" + LARGE_VALUE);
         torn.crashWhileWriting();
         stage.say("Any response that S3 has sent is lost, too. S3 restarts.");
-        stage.network().dropAll();
-        stage.network().release();
+        stage.network().dropAllAndRelease();
         torn.disk().repair();
         torn.start();
         stage.expectLog(3, "1/t1 2/t1 3/t1");
-        stage.pass(Duration.ofMillis(300));
+        stage.passHeartbeats(3);
         stage.show();
         stage.expectLog(3, "1/t1 2/t1 3/t1 4/t1");
 
@@ -70,9 +63,8 @@ public final class TornLogTailAgainstADamagedMiddle implements Scenario {
         torn.crash();
         damageSecondEntry(torn.disk());
         torn.start();
-        stage.expect("S3 does not start", () -> !torn.isRunning());
-        Request write = stage.server(1).propose("x=3");
-        stage.settle();
+        stage.expect("S3 does not start", !torn.isRunning());
+        Request write = stage.write(1, "x=3");
         stage.expect("the others continue", write::isDone);
     }
 

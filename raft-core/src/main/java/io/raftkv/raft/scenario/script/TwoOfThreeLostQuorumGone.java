@@ -34,16 +34,11 @@ public final class TwoOfThreeLostQuorumGone implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads, and x is 1. S3 is disconnected.", () -> {
-            stage.awaitLeader(1);
-            stage.server(1).propose("x=1");
-            stage.settle();
+        stage.beginWithLeader("S1 leads, and x is 1. S3 is disconnected.", () -> {
+            stage.write(1, "x=1");
             stage.network().isolate(3L);
         });
-        Request write = stage.server(1).propose("x=2");
-        stage.settle();
+        Request write = stage.write(1, "x=2");
         stage.show();
         stage.expect("a client was told that x is 2", write::isDone);
 
@@ -51,7 +46,7 @@ public final class TwoOfThreeLostQuorumGone implements Scenario {
         stage.server(1).crash();
         stage.server(2).crash();
         stage.network().heal();
-        stage.passUntil("S3 times out", () -> stage.server(3).raft().role() == RoleName.PRE_CANDIDATE);
+        stage.passUntil("S3 times out", () -> stage.raft(3).role() == RoleName.PRE_CANDIDATE);
         stage.say("Clients send a write and a read to S3.");
         Request refused = stage.server(3).propose("x=3");
         Request read = stage.server(3).read("x");
@@ -59,7 +54,7 @@ public final class TwoOfThreeLostQuorumGone implements Scenario {
                 "S3 requests votes again and again.",
                 () -> stage.passUntil("the clients give up", () -> refused.hasFailed() && read.hasFailed()));
         stage.show();
-        stage.expect("S3 does not lead", () -> !stage.server(3).isLeader());
+        stage.expect("S3 does not lead", !stage.server(3).isLeader());
 
         stage.say("An operator reads the data of S3.");
         String saved = stage.server(3).readHere("x");
@@ -68,11 +63,10 @@ public final class TwoOfThreeLostQuorumGone implements Scenario {
         other.castWith(6, Configuration.of(6L));
         other.start();
         other.offstage("S6 elects itself.", () -> other.awaitLeader(6));
-        Request restored = other.server(6).propose("x=" + saved);
-        other.settle();
+        Request restored = other.write(6, "x=" + saved);
         other.expect("the new cluster works", restored::isDone);
         other.expect(
                 "x is 1, so an acknowledged write is lost",
-                () -> other.server(6).value("x").equals("1"));
+                other.server(6).value("x").equals("1"));
     }
 }

@@ -41,13 +41,10 @@ public final class VoteSurvivesACrash implements Scenario {
         voteCrashAndStart(stage);
         stage.expect(
                 "S3 remembers its vote for S1",
-                () -> stage.server(3).raft().currentTerm() == 1
-                        && stage.server(3).raft().votedFor() == 1);
+                stage.raft(3).currentTerm() == 1 && stage.raft(3).votedFor() == 1);
         stage.say("S2 times out, and learns of term 1 from S3. Sooner or later, one of the two leads another term.");
-        stage.passUntil(
-                "S2 or S3 leads",
-                () -> stage.server(2).isLeader() || stage.server(3).isLeader());
-        stage.expect("it is term 2", () -> stage.server(3).raft().currentTerm() == 2);
+        stage.passUntilLeader(2, 3);
+        stage.expect("it is term 2", stage.raft(3).currentTerm() == 2);
 
         Stage other = stage.another();
         other.say("The second run: the disk of S3 loses data that it reports as written.");
@@ -56,31 +53,23 @@ public final class VoteSurvivesACrash implements Scenario {
         other.start();
         other.server(3).disk().lieAboutForce();
         voteCrashAndStart(other);
-        other.expect(
-                "S3 does not know that it has voted",
-                () -> other.server(3).raft().currentTerm() == 0);
+        other.expect("S3 does not know that it has voted", other.raft(3).currentTerm() == 0);
         other.say("S2 times out.");
-        other.passUntil("S2 leads", other.server(2)::isLeader);
+        other.passUntilLeader(2);
         other.show();
         other.expect(
                 "S1 and S2 both lead term 1",
-                () -> other.server(1).isLeader()
-                        && other.server(1).raft().currentTerm() == 1
-                        && other.server(2).raft().currentTerm() == 1);
+                other.server(1).leads(1) && other.raft(2).currentTerm() == 1);
     }
 
     private static void voteCrashAndStart(Stage stage) {
         stage.network().cut(1, 2);
         stage.network().cut(2, 1);
         stage.network().hold(AppendEntries.class);
-        stage.offstage(
-                "S1 times out, gets the vote of S3, and leads.",
-                () -> stage.passUntil("S1 leads", stage.server(1)::isLeader));
+        stage.offstage("S1 times out, gets the vote of S3, and leads.", () -> stage.passUntilLeader(1));
         stage.network().isolate(1L);
-        stage.network().dropAll();
-        stage.network().release();
-        stage.server(3).crash();
-        stage.server(3).start();
+        stage.network().dropAllAndRelease();
+        stage.server(3).restart();
         stage.show();
     }
 }

@@ -2,7 +2,7 @@ package io.raftkv.raft.scenario.transcript;
 
 import io.raftkv.raft.core.RoleName;
 import java.util.List;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -21,22 +21,12 @@ final class Lifelines {
     private static final char RUNNING = '│';
     private static final char LEADING = '┃';
 
-    private final Map<Long, Character> lines = new TreeMap<>();
+    private final SortedMap<Long, Character> lines = new TreeMap<>();
 
     /** What happens to a message. */
     enum Arrow {
-        ARRIVES('─', '►', '◄'),
-        IS_LOST('─', '✗', '✗');
-
-        private final char shaft;
-        private final char rightwards;
-        private final char leftwards;
-
-        Arrow(char shaft, char rightwards, char leftwards) {
-            this.shaft = shaft;
-            this.rightwards = rightwards;
-            this.leftwards = leftwards;
-        }
+        ARRIVES,
+        IS_LOST
     }
 
     void up(long server, RoleName role) {
@@ -102,11 +92,12 @@ final class Lifelines {
         int step = start < end ? 1 : -1;
         text.setCharAt(start, start < end ? '├' : '┤');
         for (int at = start + step; at != end; at += step) {
-            text.setCharAt(at, text.charAt(at) == ' ' ? arrow.shaft : '┼');
+            text.setCharAt(at, text.charAt(at) == ' ' ? '─' : '┼');
         }
-        int head = arrow == Arrow.ARRIVES ? end - step : end - 3 * step;
-        text.setCharAt(head, start < end ? arrow.rightwards : arrow.leftwards);
-        if (arrow != Arrow.ARRIVES) {
+        if (arrow == Arrow.ARRIVES) {
+            text.setCharAt(end - step, start < end ? '►' : '◄');
+        } else {
+            text.setCharAt(end - 3 * step, '✗');
             text.setCharAt(end - step, ' ');
             text.setCharAt(end - 2 * step, ' ');
         }
@@ -130,13 +121,9 @@ final class Lifelines {
     }
 
     private int column(long server) {
-        int column = 0;
-        for (long other : lines.keySet()) {
-            if (other == server) {
-                return column * columnWidth();
-            }
-            column++;
+        if (!lines.containsKey(server)) {
+            throw new IllegalArgumentException("S" + server + " is not on the stage");
         }
-        throw new IllegalArgumentException("S" + server + " is not on the stage");
+        return lines.headMap(server).size() * columnWidth();
     }
 }

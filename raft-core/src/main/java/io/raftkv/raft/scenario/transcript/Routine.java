@@ -10,7 +10,6 @@ import io.raftkv.raft.sim.Parcel;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -75,12 +74,9 @@ final class Routine {
     /** A summary of the events counted since the last call; empty if there were none. */
     String summary() {
         String who = heartbeats.entrySet().stream()
-                .map(entry -> String.format(
-                        Locale.ROOT,
-                        "%d heartbeat%s of S%d",
-                        entry.getValue(),
-                        entry.getValue() == 1 ? "" : "s",
-                        entry.getKey()))
+                .map(entry -> entry.getValue()
+                        + (entry.getValue() == 1 ? " heartbeat of S" : " heartbeats of S")
+                        + entry.getKey())
                 .collect(Collectors.joining(", "));
         String summary = who.isEmpty() ? "" : who + (lost == 0 ? "" : ", " + lost + " of these messages lost");
         heartbeats.clear();

@@ -8,14 +8,11 @@ import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PreVoteResponse;
 import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.core.Rule;
-import io.raftkv.raft.scenario.Event;
 import io.raftkv.raft.scenario.View;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -53,11 +50,6 @@ public final class StepText {
     private static String timer(List<Rule> rules) {
         boolean election = rules.contains(Rule.ELECTION_TIMEOUT) || rules.contains(Rule.ASK_BEFORE_ELECTION);
         return election ? "election timeout" : "a timer has elapsed";
-    }
-
-    /** The rules that were applied, in order and without duplicates. */
-    static Set<Rule> rules(Effects effects) {
-        return new LinkedHashSet<>(effects.rules());
     }
 
     /** Describes how the server's state has changed. */
@@ -142,10 +134,5 @@ public final class StepText {
             case Effects.Refused.ProposalRefused proposal -> proposal.refusal().toString();
             case Effects.Refused.ReadRefused read -> read.refusal().toString();
         };
-    }
-
-    /** Whether the step continues the server's previous one. */
-    static boolean continues(Event.Stepped stepped) {
-        return stepped.step().input() == null;
     }
 }

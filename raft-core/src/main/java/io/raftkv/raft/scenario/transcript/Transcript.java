@@ -7,6 +7,7 @@ import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.scenario.Audience;
 import io.raftkv.raft.scenario.Event;
 import io.raftkv.raft.scenario.Lesson;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -167,7 +168,7 @@ public final class Transcript implements Audience {
         }
         lifelines.up(server, stepped.after().state().role());
         if (detail == Detail.FULL) {
-            for (Rule rule : StepText.rules(step.effects())) {
+            for (Rule rule : new LinkedHashSet<>(step.effects().rules())) {
                 detail("[" + rule.source() + "] " + rule.text() + " (" + rule.method() + ")", paint::source);
             }
             StepText.changes(stepped.before(), stepped.after()).forEach(change -> detail(change, paint::bold));

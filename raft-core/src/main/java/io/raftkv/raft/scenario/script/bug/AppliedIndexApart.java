@@ -36,8 +36,7 @@ public final class AppliedIndexApart implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.persistEvery(3);
-        stage.cast(1, config -> config.withRetainedEntries(0));
+        stage.castWithShortLogs(1);
         Server s1 = stage.server(1);
         for (int i = 1; i <= COMMANDS; i++) {
             s1.start();
@@ -51,8 +50,7 @@ public final class AppliedIndexApart implements Scenario {
         s1.start();
         stage.say("S1 starts with its last saved state. The log has the other commands.");
         stage.expect(
-                "some commands are only in the saved state",
-                () -> s1.raft().log().firstIndex() > 1);
+                "some commands are only in the saved state", s1.raft().log().firstIndex() > 1);
         stage.show();
         stage.awaitLeader(1);
         stage.expectEqual("x in the end", "" + COMMANDS, s1.value("x"));

@@ -46,21 +46,17 @@ public final class CheckQuorumHigherTerm implements Scenario {
         stage.server(3).haveLog(7);
         stage.server(3).start();
         stage.show();
-        stage.passUntil("S1 is a follower", () -> stage.server(1).raft().role() == RoleName.FOLLOWER);
-        stage.expect(
-                "S1 has learned the term of S3", () -> stage.server(1).raft().currentTerm() >= 7);
+        stage.passUntil("S1 is a follower", () -> stage.raft(1).role() == RoleName.FOLLOWER);
+        stage.expect("S1 has learned the term of S3", stage.raft(1).currentTerm() >= 7);
 
         stage.say("The servers with the longer logs elect a leader for all three.");
-        stage.passUntil(
-                "S1 or S2 leads",
-                () -> stage.server(1).isLeader() || stage.server(2).isLeader());
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passUntilLeader(1, 2);
+        stage.passHeartbeats(1);
         stage.show();
         stage.expectLog(3, stage.server(1).view().cells());
         stage.expect(
                 "S3 follows the same leader as the others",
-                () -> stage.server(3).raft().leader() != 0
-                        && stage.server(3).raft().leader()
-                                == stage.server(2).raft().leader());
+                stage.raft(3).leader() != 0
+                        && stage.raft(3).leader() == stage.raft(2).leader());
     }
 }

@@ -39,17 +39,12 @@ public final class CommitIndexLostAtRestart implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(1);
-        stage.start();
-        stage.offstage("S1 leads, and x is 1.", () -> {
-            stage.awaitLeader(1);
-            stage.server(1).propose("x=1");
-        });
+        stage.beginWithLeader("S1 leads, and x is 1.", () -> stage.server(1).propose("x=1"));
         Request write = stage.server(1).propose("x=2");
         stage.expect("the client was told that x is 2", write::isDone);
 
         stage.say("The power fails and returns. The disk is busy.");
-        stage.server(1).crash();
-        stage.server(1).start();
+        stage.server(1).restart();
         stage.server(1).holdDisk();
         Request read = stage.server(1).read("x");
         stage.pass(Duration.ofSeconds(2));

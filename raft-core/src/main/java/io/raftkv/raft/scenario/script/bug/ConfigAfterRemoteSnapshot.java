@@ -43,15 +43,14 @@ public final class ConfigAfterRemoteSnapshot implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.persistEvery(3);
-        stage.cast(3, config -> config.withRetainedEntries(0));
+        stage.castWithShortLogs(3);
         stage.patience(3, 1, 2);
         stage.start();
         Server s1 = stage.server(1);
         Server s3 = stage.server(3);
         stage.offstage("S3 leads term 1.", () -> {
             stage.awaitLeader(3);
-            stage.pass(Stage.HEARTBEAT_INTERVAL);
+            stage.passHeartbeats(1);
         });
         stage.say(
                 "S3 is disconnected. It appends entries that no other server receives. The last one is a configuration without S1.");
@@ -67,20 +66,19 @@ public final class ConfigAfterRemoteSnapshot implements Scenario {
 
         stage.offstage("S1 leads term 2. The log grows, and its first entries are discarded.", () -> {
             stage.awaitLeader(1);
-            Writes.make(6, s1, stage);
+            stage.countTo(6, 1);
         });
         stage.show();
         stage.say("S3 is connected again, and needs a snapshot.");
         stage.network().heal();
         stage.passUntil("S3 has the latest x", () -> s3.value("x").equals("6"));
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passHeartbeats(1);
         stage.show();
         stage.expectEqual("the configuration of S3", ALL_THREE, s3.raft().configuration());
         stage.expectEqual("the end of S3's log", 8L, s3.raft().log().lastIndex());
 
         stage.say("Its disk has the same data.");
-        s3.crash();
-        s3.start();
+        s3.restart();
         stage.expectEqual("the configuration of S3", ALL_THREE, s3.raft().configuration());
         stage.expectEqual("the end of S3's log", 8L, s3.raft().log().lastIndex());
     }

@@ -40,33 +40,26 @@ public final class ConfigSurvivesTruncation implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3);
-        stage.start();
         Server s1 = stage.server(1);
-        stage.offstage("S1 leads.", () -> {
-            stage.awaitLeader(1);
-            stage.pass(Stage.HEARTBEAT_INTERVAL);
-        });
+        stage.beginWithLeader("S1 leads.", () -> stage.passHeartbeats(1));
         stage.say("S1 is disconnected, and is asked to remove S3.");
         stage.network().isolate(1L);
         Request change = s1.change(new Step.Remove(3));
         stage.expect(
-                "S1 uses the joint configuration",
-                () -> s1.raft().configuration().isJoint());
+                "S1 uses the joint configuration", s1.raft().configuration().isJoint());
 
         stage.say("The others elect S2 and continue. Then S1 is connected again.");
         stage.awaitLeader(2);
-        stage.server(2).propose("x=1");
-        stage.settle();
+        stage.write(2, "x=1");
         stage.expect("the operator was told that the outcome is unknown", change::isUnknown);
         stage.network().heal();
-        stage.pass(Stage.HEARTBEAT_INTERVAL.multipliedBy(3));
+        stage.passHeartbeats(3);
         stage.show();
         stage.expectLog(1, "1/t1 2/t2 3/t2");
         stage.expectEqual("the configuration of S1", ALL_THREE, s1.raft().configuration());
 
         stage.say("Its disk has the same data.");
-        s1.crash();
-        s1.start();
+        s1.restart();
         stage.expectEqual("the configuration of S1", ALL_THREE, s1.raft().configuration());
     }
 }

@@ -37,12 +37,9 @@ public final class DuplicatedAppend implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads. S3 is down.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads. S3 is down.", () -> {
             stage.server(3).crash();
-            stage.pass(Stage.HEARTBEAT_INTERVAL);
+            stage.passHeartbeats(1);
         });
         stage.say("S1 sends two commands, one after the other. The network keeps a copy of the first message.");
         Network network = stage.network();

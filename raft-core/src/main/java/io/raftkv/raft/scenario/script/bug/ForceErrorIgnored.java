@@ -39,21 +39,17 @@ public final class ForceErrorIgnored implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads. S3 is down.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads. S3 is down.", () -> {
             stage.server(3).crash();
-            stage.pass(Stage.HEARTBEAT_INTERVAL);
+            stage.passHeartbeats(1);
         });
         Server s2 = stage.server(2);
         stage.say("The next force of S2's disk will fail. The one after it would succeed.");
         s2.disk().failNextForce();
         stage.letGoWrong("S2 stops");
-        Request write = stage.server(1).propose("x=1");
-        stage.settle();
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
-        stage.expect("S2 has stopped", () -> !s2.isRunning());
+        Request write = stage.write(1, "x=1");
+        stage.passHeartbeats(1);
+        stage.expect("S2 has stopped", !s2.isRunning());
         stage.expect("no client was told that x is 1", write::isPending);
 
         stage.say("The machine is restarted. Data that did not reach its disk is lost.");

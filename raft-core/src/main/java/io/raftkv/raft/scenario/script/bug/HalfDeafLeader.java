@@ -30,29 +30,26 @@ public final class HalfDeafLeader implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
 
         stage.say("From now on, S1 receives nothing.");
         stage.network().cut(2, 1);
         stage.network().cut(3, 1);
         Request request = stage.server(1).propose("x=1");
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
-        stage.expect("S2 has the entry", () -> stage.server(2).raft().log().lastIndex() == 2);
+        stage.passHeartbeats(1);
+        stage.expect("S2 has the entry", stage.log(2).lastIndex() == 2);
         stage.expect("S1 does not know that, and cannot commit it", request::isPending);
 
         stage.pass(Stage.ELECTION_TIMEOUT.multipliedBy(2));
         stage.expect(
                 "S1 has stepped down within two election timeouts",
-                () -> !stage.server(1).isLeader());
-        stage.passUntil("S2 leads", stage.server(2)::isLeader);
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+                !stage.server(1).isLeader());
+        stage.passUntilLeader(2);
+        stage.passHeartbeats(1);
         stage.show();
         stage.expect("the client of S1 was told that the outcome is unknown", request::isUnknown);
         stage.expectEqual("x on S2", "1", stage.server(2).value("x"));
-        Request next = stage.server(2).propose("x=2");
-        stage.settle();
+        Request next = stage.write(2, "x=2");
         stage.expect("S2 can commit", next::isDone);
     }
 }

@@ -36,12 +36,10 @@ public final class LeaseReadClock implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3, config -> config.withReadPolicy(new ReadPolicy.Lease(0.05)));
-        stage.start();
         Network network = stage.network();
-        stage.offstage("S1 leads, and x is 1.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads, and x is 1.", () -> {
             stage.server(1).propose("x=1");
-            stage.pass(Duration.ofMillis(300));
+            stage.passHeartbeats(3);
         });
         stage.expect("S1 serves a read under its lease at once", stage.server(1).read("x")::isDone);
 
@@ -49,7 +47,7 @@ public final class LeaseReadClock implements Scenario {
                 "The next heartbeat arrives, but its responses are delayed. After that, all messages from S1 are lost.");
         network.hold(2, 1);
         network.hold(3, 1);
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passHeartbeats(1);
         network.cut(1, 2);
         network.cut(1, 3);
         stage.pass(Duration.ofMillis(800));

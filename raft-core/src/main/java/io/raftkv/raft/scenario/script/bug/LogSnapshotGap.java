@@ -37,17 +37,14 @@ public final class LogSnapshotGap implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.persistEvery(3);
-        stage.cast(3, config -> config.withRetainedEntries(0));
-        stage.start();
+        stage.castWithShortLogs(3);
         Server s3 = stage.server(3);
-        stage.offstage("S1 leads. S3 was disconnected, and receives a snapshot.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads. S3 was disconnected, and receives a snapshot.", () -> {
             stage.network().isolate(3L);
-            Writes.make(9, stage.server(1), stage);
+            stage.countTo(9, 1);
             stage.network().heal();
             stage.passUntil("S3 has the snapshot", () -> s3.value("x").equals("9"));
-            stage.pass(Stage.HEARTBEAT_INTERVAL);
+            stage.passHeartbeats(1);
         });
         stage.show();
         for (String lost : new String[] {"state/state", "log/snapshot"}) {
@@ -55,13 +52,13 @@ public final class LogSnapshotGap implements Scenario {
             s3.crash();
             move(s3, lost, ASIDE);
             s3.start();
-            stage.expect("S3 does not start", () -> !s3.isRunning());
+            stage.expect("S3 does not start", !s3.isRunning());
 
             stage.say("The file is restored.");
             move(s3, ASIDE, lost);
             s3.start();
             stage.expectEqual("x on S3", "9", s3.value("x"));
-            stage.pass(Stage.HEARTBEAT_INTERVAL.multipliedBy(2));
+            stage.passHeartbeats(2);
         }
     }
 

@@ -40,12 +40,10 @@ public final class OldLeaderStarvesQuorum implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(5);
-        stage.start();
-        stage.offstage("S1 leads. S5 is down.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads. S5 is down.", () -> {
             stage.server(5).crash();
             stage.patience(3, 4, 2, 1);
-            stage.pass(Stage.HEARTBEAT_INTERVAL.multipliedBy(2));
+            stage.passHeartbeats(2);
         });
         stage.say("S1 can no longer reach S3 and S4. Only S2 can reach all of them.");
         for (long id = 3; id <= 4; id++) {
@@ -53,25 +51,20 @@ public final class OldLeaderStarvesQuorum implements Scenario {
             stage.network().cut(id, 1);
         }
         Request request = stage.server(1).propose("x=1");
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passHeartbeats(1);
         stage.expect("S1 cannot commit", request::isPending);
         stage.pass(Stage.ELECTION_TIMEOUT.multipliedBy(2));
         stage.expect(
                 "S1 has stepped down within two election timeouts",
-                () -> !stage.server(1).isLeader());
+                !stage.server(1).isLeader());
         stage.expect("its client was told that the outcome is unknown", request::isUnknown);
 
         stage.say("There is no leader to protect any more.");
-        stage.passUntil(
-                "a server that reaches a majority leads",
-                () -> stage.server(2).isLeader()
-                        || stage.server(3).isLeader()
-                        || stage.server(4).isLeader());
+        stage.passUntilLeader(2, 3, 4);
         stage.settle();
         stage.show();
-        Request again = stage.server(4).propose("x=2");
-        stage.settle();
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        Request again = stage.write(4, "x=2");
+        stage.passHeartbeats(1);
         stage.expect("the majority works", again::isDone);
     }
 }

@@ -50,29 +50,22 @@ public final class OldTermCommit implements Scenario {
         for (long id = 1; id <= 4; id++) {
             stage.server(id).start();
         }
-        stage.offstage("S1 wins term 4.", () -> {
-            stage.passUntil("S1 leads", stage.server(1)::isLeader);
-            stage.settle();
-        });
+        stage.offstage("S1 wins term 4.", () -> stage.awaitLeader(1));
 
         stage.say("S3 receives the entry of term 2, and the response to a heartbeat tells S1 that S2 has it, too.");
-        network.deliver(1, 3);
-        stage.settle();
-        network.deliver(1, 3);
-        stage.settle();
+        stage.deliver(1, 3);
+        stage.deliver(1, 3);
         network.drop(1, 2);
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
-        network.deliver(1, 2);
-        stage.settle();
+        stage.passHeartbeats(1);
+        stage.deliver(1, 2);
         stage.show();
         stage.expect(
                 "S1 knows that a majority has the entry of term 2, and has committed nothing",
-                () -> stage.server(1).raft().log().commitIndex() == 0);
+                stage.log(1).commitIndex() == 0);
 
         stage.say("S1 crashes, and S5 restarts.");
         stage.server(1).crash();
-        network.dropAll();
-        network.release();
+        network.dropAllAndRelease();
         stage.server(5).start();
         stage.awaitLeader(5);
         stage.show();

@@ -41,7 +41,6 @@ public final class PrevoteTermStuck implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3);
-        stage.patience(1, 2, 3);
         stage.server(1).haveLog(2, 1, 2, 2);
         stage.server(2).haveLog(5, 1, 2);
         stage.server(1).start();
@@ -49,16 +48,16 @@ public final class PrevoteTermStuck implements Scenario {
         stage.show();
 
         stage.say("S1 asks first, in an old term.");
-        stage.passUntil("S1 has learned the term", () -> stage.server(1).raft().currentTerm() == 5);
-        stage.expect("S2 has not asked yet", () -> stage.server(2).raft().role() == RoleName.FOLLOWER);
+        stage.passUntil("S1 has learned the term", () -> stage.raft(1).currentTerm() == 5);
+        stage.expect("S2 has not asked yet", stage.raft(2).role() == RoleName.FOLLOWER);
         stage.expect(
                 "there is no leader yet",
-                () -> !stage.server(1).isLeader() && !stage.server(2).isLeader());
+                !stage.server(1).isLeader() && !stage.server(2).isLeader());
 
         stage.say("Now both are in term 5, and only the logs matter.");
         stage.awaitLeader(1);
         stage.show();
-        stage.expectEqual("the term of S1", 6L, stage.server(1).raft().currentTerm());
+        stage.expectEqual("the term of S1", 6L, stage.raft(1).currentTerm());
         stage.expectLog(2, "1/t1 2/t2 3/t2 4/t6");
     }
 }

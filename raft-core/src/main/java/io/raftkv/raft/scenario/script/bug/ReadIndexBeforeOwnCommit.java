@@ -35,25 +35,21 @@ public final class ReadIndexBeforeOwnCommit implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.cast(3);
-        stage.start();
-        stage.offstage("S1 leads.", () -> stage.awaitLeader(1));
+        stage.beginWithLeader("S1 leads.");
         stage.say("S2 receives the entry x=1, but does not learn that it is committed.");
         stage.network().hold(1, 2);
         stage.network().cut(1, 3);
         Request write = stage.server(1).propose("x=1");
-        stage.network().deliver(1, 2);
-        stage.settle();
+        stage.deliver(1, 2);
         stage.expect("the client of S1 has its answer", write::isDone);
         stage.server(1).crash();
-        stage.network().dropAll();
-        stage.network().release();
+        stage.network().dropAllAndRelease();
 
         stage.say("S2 is elected. Its first entry is delayed.");
         stage.network().hold(AppendEntries.class);
-        stage.passUntil("S2 leads", stage.server(2)::isLeader);
+        stage.passUntilLeader(2);
         Request read = stage.server(2).read("x");
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passHeartbeats(1);
         stage.show();
         stage.expectEqual(
                 "x on S2, which does not know that the entry is committed",

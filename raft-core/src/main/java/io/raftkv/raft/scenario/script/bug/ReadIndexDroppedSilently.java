@@ -43,13 +43,13 @@ public final class ReadIndexDroppedSilently implements Scenario {
         stage.patience(2, 1, 3);
         stage.start();
         stage.say("S2 is elected. Its first entry reaches S3, but no acknowledgement comes back.");
-        stage.passUntil("S2 leads", stage.server(2)::isLeader);
+        stage.passUntilLeader(2);
         stage.network().cut(2, 1);
         stage.network().cut(1, 2);
         stage.network().cut(3, 2);
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passHeartbeats(1);
         Request read = stage.server(2).read("x");
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passHeartbeats(1);
         stage.expect("the read waits for S2 to be ready", read::isPending);
 
         stage.say("S2 steps down, and the links are repaired, so another server can lead.");

@@ -36,12 +36,10 @@ public final class ReadIndexRetryReused implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3);
-        stage.start();
         Network network = stage.network();
-        stage.offstage("S1 leads, and x is 1.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads, and x is 1.", () -> {
             stage.server(1).propose("x=1");
-            stage.pass(Stage.HEARTBEAT_INTERVAL);
+            stage.passHeartbeats(1);
         });
         stage.say("S3 asks S1 on behalf of a client. The answer is delayed.");
         network.hold(ForwardedReadResponse.class);

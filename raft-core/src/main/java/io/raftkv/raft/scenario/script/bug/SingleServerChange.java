@@ -50,15 +50,14 @@ public final class SingleServerChange implements Scenario {
         Server s2 = stage.server(2);
         stage.offstage("S1 leads.", () -> {
             stage.awaitLeader(1);
-            stage.pass(Stage.HEARTBEAT_INTERVAL);
+            stage.passHeartbeats(1);
         });
         stage.say("S1 and S5 are disconnected from the others. S1 starts to add S5.");
         stage.network().isolate(1L, 5L);
         Request adding = s1.change(new Step.AddVoter(5, "s5"));
         stage.settle();
         stage.expect(
-                "S5 has the joint configuration",
-                () -> stage.server(5).raft().configuration().isJoint());
+                "S5 has the joint configuration", stage.raft(5).configuration().isJoint());
         stage.expect("the change is not complete", adding::isPending);
 
         stage.say("S2 is elected. Its first entry is not committed yet.");
@@ -77,10 +76,9 @@ public final class SingleServerChange implements Scenario {
         stage.show();
         stage.expectEqual(
                 "the voters", List.of(2L, 3L, 4L), s2.raft().configuration().voters());
-        stage.expect("S1 does not lead", () -> !s1.isLeader());
+        stage.expect("S1 does not lead", !s1.isLeader());
         stage.expect(
-                "the change that S1 started is not committed",
-                () -> s1.raft().log().commitIndex() == 1);
+                "the change that S1 started is not committed", s1.raft().log().commitIndex() == 1);
         Request write = s2.propose("x=1");
         stage.passUntil("the cluster works", write::isDone);
     }

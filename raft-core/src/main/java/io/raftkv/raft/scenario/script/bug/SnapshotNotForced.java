@@ -33,41 +33,35 @@ public final class SnapshotNotForced implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.persistEvery(3);
-        stage.cast(3, config -> config.withRetainedEntries(0));
-        stage.start();
+        stage.castWithShortLogs(3);
         Server s3 = stage.server(3);
-        stage.offstage("S1 leads. S3 was disconnected, and needs a snapshot.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads. S3 was disconnected, and needs a snapshot.", () -> {
             stage.network().isolate(3L);
-            Writes.make(9, stage.server(1), stage);
+            stage.countTo(9, 1);
         });
         stage.say("S3 is connected again. Everything arrives, but its disk does not complete the last write.");
         s3.holdDisk();
         stage.network().heal();
         stage.passUntil("the core of S3 has the snapshot", () -> s3.raft().log().firstIndex() == 11);
         stage.settle();
-        stage.expect("S3 has not acknowledged it", () -> !believesThatS3HasIt(stage));
+        stage.expect("S3 has not acknowledged it", !believesThatS3HasIt(stage));
 
         stage.say("S3 loses power, and once more as soon as S1 has its acknowledgement.");
-        s3.crash();
-        s3.start();
+        s3.restart();
         stage.expectLog(3, "1/t1");
         stage.passUntil("S1 believes that S3 has everything", () -> believesThatS3HasIt(stage));
-        s3.crash();
-        s3.start();
+        s3.restart();
         stage.show();
         stage.expectEqual("where the log of S3 begins", 11L, s3.raft().log().firstIndex());
         stage.expectEqual("x on S3", "9", s3.value("x"));
 
         stage.say("S3 can now replace S2 in a majority.");
         stage.server(2).crash();
-        Writes.make(10, stage.server(1), stage);
+        stage.countTo(10, 1);
         stage.expectEqual("where the log of S3 ends", 20L, s3.raft().log().lastIndex());
     }
 
     private static boolean believesThatS3HasIt(Stage stage) {
-        return stage.server(1).raft().progress().stream()
-                .anyMatch(peer -> peer.server() == 3 && peer.matchIndex() == 10);
+        return stage.raft(1).progress().stream().anyMatch(peer -> peer.server() == 3 && peer.matchIndex() == 10);
     }
 }

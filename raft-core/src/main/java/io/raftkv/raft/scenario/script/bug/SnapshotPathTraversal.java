@@ -51,23 +51,20 @@ public final class SnapshotPathTraversal implements Scenario {
         for (String name : FORGED) {
             stage.expect("no snapshot file can be named '" + name.replace('\0', '0') + "'", () -> isRefused(name));
         }
-        stage.persistEvery(3);
-        stage.cast(3, config -> config.withRetainedEntries(0));
-        stage.start();
+        stage.castWithShortLogs(3);
         Server s3 = stage.server(3);
-        stage.offstage("S1 leads. S3 was disconnected, and is connected again.", () -> {
-            stage.awaitLeader(1);
+        stage.beginWithLeader("S1 leads. S3 was disconnected, and is connected again.", () -> {
             stage.network().isolate(3L);
-            Writes.make(9, stage.server(1), stage);
+            stage.countTo(9, 1);
             stage.network().heal();
         });
         List<String> before = s3.disk().paths();
         stage.say("S3 receives a snapshot, chunk by chunk.");
         stage.passUntil("a part of it has arrived", () -> s3.disk().paths().size() > before.size());
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passHeartbeats(1);
         stage.expect(
                 "all new files are in the directory of the state machine or of the log",
-                () -> s3.disk().paths().stream()
+                s3.disk().paths().stream()
                         .filter(path -> !before.contains(path))
                         .allMatch(path -> path.startsWith("state/") || path.startsWith("log/")));
         stage.expectEqual("x on S3", "9", s3.value("x"));

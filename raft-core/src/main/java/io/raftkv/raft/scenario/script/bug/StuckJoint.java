@@ -37,32 +37,28 @@ public final class StuckJoint implements Scenario {
         stage.castNew(4).start();
         stage.offstage("S1 leads.", () -> {
             stage.awaitLeader(1);
-            stage.pass(Stage.HEARTBEAT_INTERVAL);
+            stage.passHeartbeats(1);
         });
         stage.say("S1 sends the joint configuration to all servers. The responses are delayed, and S1 crashes.");
         stage.network().hold(AppendEntriesResponse.class);
         stage.server(1).change(new Step.AddVoter(4, "s4"), new Step.Remove(3));
         stage.settle();
         stage.server(1).crash();
-        stage.network().dropAll();
-        stage.network().release();
+        stage.network().dropAllAndRelease();
         stage.expect(
-                "S2 has the joint configuration",
-                () -> stage.server(2).raft().configuration().isJoint());
-        stage.expect(
-                "S3 has it, too", () -> stage.server(3).raft().configuration().isJoint());
+                "S2 has the joint configuration", stage.raft(2).configuration().isJoint());
+        stage.expect("S3 has it, too", stage.raft(3).configuration().isJoint());
         stage.show();
 
         stage.say("S2 is elected.");
         stage.awaitLeader(2);
-        stage.pass(Stage.HEARTBEAT_INTERVAL.multipliedBy(2));
+        stage.passHeartbeats(2);
         stage.show();
-        Configuration configuration = stage.server(2).raft().configuration();
+        Configuration configuration = stage.raft(2).configuration();
         stage.expectEqual("the set of voters", Configuration.of(1L, 2L, 4L).voters(), configuration.voters());
-        stage.expect("the configuration is no longer joint", () -> !configuration.isJoint());
+        stage.expect("the configuration is no longer joint", !configuration.isJoint());
         stage.expect(
                 "its entry is committed",
-                () -> stage.server(2).raft().log().configuration().index()
-                        <= stage.server(2).raft().log().commitIndex());
+                stage.log(2).configuration().index() <= stage.log(2).commitIndex());
     }
 }

@@ -40,18 +40,14 @@ public final class TransferBlockedByLease implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3, config -> config.withReadPolicy(new ReadPolicy.Lease(0.05)));
-        stage.start();
-        stage.offstage("S1 leads, and has a lease.", () -> {
-            stage.awaitLeader(1);
-            stage.pass(Stage.HEARTBEAT_INTERVAL.multipliedBy(3));
-        });
+        stage.beginWithLeader("S1 leads, and has a lease.", () -> stage.passHeartbeats(3));
         stage.say("S3 has just heard from S1. An operator wants S2 to lead.");
         Request transfer = stage.server(1).transferTo(2);
         stage.settle();
-        stage.pass(Stage.HEARTBEAT_INTERVAL);
+        stage.passHeartbeats(1);
         stage.show();
         stage.expect("S2 leads, long before any election timeout has elapsed", stage.server(2)::isLeader);
-        stage.expect("S3 has voted for S2", () -> stage.server(3).raft().votedFor() == 2);
+        stage.expect("S3 has voted for S2", stage.raft(3).votedFor() == 2);
         stage.expect("the operator has an answer", transfer::isDone);
     }
 }

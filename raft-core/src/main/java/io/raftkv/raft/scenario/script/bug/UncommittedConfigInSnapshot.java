@@ -45,22 +45,19 @@ public final class UncommittedConfigInSnapshot implements Scenario {
 
     @Override
     public void play(Stage stage) {
-        stage.persistEvery(3);
-        stage.cast(3, config -> config.withRetainedEntries(0));
-        stage.start();
+        stage.castWithShortLogs(3);
         Server s1 = stage.server(1);
         Server s3 = stage.server(3);
-        stage.offstage("S1 leads. S3 is disconnected while the log grows and its first entries are discarded.", () -> {
-            stage.awaitLeader(1);
-            stage.network().isolate(3L);
-            Writes.make(9, s1, stage);
-        });
+        stage.beginWithLeader(
+                "S1 leads. S3 is disconnected while the log grows and its first entries are discarded.", () -> {
+                    stage.network().isolate(3L);
+                    stage.countTo(9, 1);
+                });
         stage.say("S1 can no longer reach S2, and is asked to remove S3.");
         stage.network().isolate(2L);
         s1.change(new Step.Remove(3));
         stage.expect(
-                "S1 uses the joint configuration",
-                () -> s1.raft().configuration().isJoint());
+                "S1 uses the joint configuration", s1.raft().configuration().isJoint());
 
         stage.say("S3 is connected again. S1 sends a snapshot, and crashes.");
         stage.network().heal();
@@ -78,7 +75,7 @@ public final class UncommittedConfigInSnapshot implements Scenario {
         stage.network().heal();
         stage.awaitLeader(2);
         s1.start();
-        stage.pass(Stage.HEARTBEAT_INTERVAL.multipliedBy(3));
+        stage.passHeartbeats(3);
         stage.show();
         stage.expectEqual("the configuration of S1", ALL_THREE, s1.raft().configuration());
     }

@@ -38,29 +38,26 @@ public final class VoteNotForced implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3);
-        stage.patience(1, 2, 3);
         stage.server(1).start();
         stage.server(3).start();
-        stage.passUntil("S1 starts an election", () -> stage.server(1).raft().role() == RoleName.CANDIDATE);
+        stage.passUntil("S1 starts an election", () -> stage.raft(1).role() == RoleName.CANDIDATE);
         stage.say("From now on, the disk of S3 is busy.");
         stage.server(3).holdDisk();
         stage.settle();
         stage.show();
-        stage.expect(
-                "S3 has decided to vote for S1", () -> stage.server(3).raft().votedFor() == 1);
-        stage.expect("but S1 has not heard of it", () -> stage.server(1).raft().role() == RoleName.CANDIDATE);
+        stage.expect("S3 has decided to vote for S1", stage.raft(3).votedFor() == 1);
+        stage.expect("but S1 has not heard of it", stage.raft(1).role() == RoleName.CANDIDATE);
 
         stage.say("S3 loses power. After its restart, it can reach S2, and neither of them can reach S1.");
         stage.server(3).crash();
         stage.server(2).start();
         stage.server(3).start();
         stage.network().isolate(1L);
-        stage.expect(
-                "S3 has forgotten its decision", () -> stage.server(3).raft().votedFor() == 0);
+        stage.expect("S3 has forgotten its decision", stage.raft(3).votedFor() == 0);
         stage.awaitLeader(2);
         stage.show();
-        stage.expect("S2 leads term 1", () -> stage.server(2).raft().currentTerm() == 1);
-        stage.expect("so S3 voted for it", () -> stage.server(3).raft().votedFor() == 2);
-        stage.expect("S1 never led term 1", () -> !stage.server(1).isLeader());
+        stage.expect("S2 leads term 1", stage.raft(2).currentTerm() == 1);
+        stage.expect("so S3 voted for it", stage.raft(3).votedFor() == 2);
+        stage.expect("S1 never led term 1", !stage.server(1).isLeader());
     }
 }

@@ -41,12 +41,8 @@ public final class WipedVoter implements Scenario {
     @Override
     public void play(Stage stage) {
         stage.cast(3);
-        stage.start();
         Server s2 = stage.server(2);
-        stage.offstage("S1 leads. S3 is down.", () -> {
-            stage.awaitLeader(1);
-            stage.server(3).crash();
-        });
+        stage.beginWithLeader("S1 leads. S3 is down.", () -> stage.server(3).crash());
         Request write = stage.server(1).propose("x=1");
         stage.passUntil("x=1 is done", write::isDone);
 
@@ -54,22 +50,22 @@ public final class WipedVoter implements Scenario {
         s2.crash();
         s2.disk().list("log").forEach(name -> s2.disk().delete("log/" + name));
         s2.start();
-        stage.expect("S2 does not start", () -> !s2.isRunning());
+        stage.expect("S2 does not start", !s2.isRunning());
         stage.server(3).start();
         stage.network().isolate(1L);
         stage.pass(Stage.ELECTION_TIMEOUT.multipliedBy(5));
         stage.expect(
                 "S3 is not elected, because no other server votes for it",
-                () -> !stage.server(3).isLeader());
+                !stage.server(3).isLeader());
 
         stage.say("S1 can be reached again. S4 replaces S2.");
         stage.network().heal();
-        stage.passUntil("S1 leads", stage.server(1)::isLeader);
-        stage.pass(Stage.HEARTBEAT_INTERVAL.multipliedBy(2));
+        stage.passUntilLeader(1);
+        stage.passHeartbeats(2);
         stage.castNew(4).start();
         Request replace = stage.server(1).change(new Step.Remove(2), new Step.AddVoter(4, "s4"));
         stage.passUntil("S4 has replaced S2", replace::isDone);
-        stage.pass(Stage.HEARTBEAT_INTERVAL.multipliedBy(2));
+        stage.passHeartbeats(2);
         stage.show();
         stage.expectEqual("x on S4", "1", stage.server(4).value("x"));
     }
