@@ -27,4 +27,9 @@ public record AppendEntries(
     public AppendEntriesResponse.Rejected rejected(LogPosition hint) {
         return new AppendEntriesResponse.Rejected(to, from, term, round, prevLog.index(), hint);
     }
+
+    @Override
+    public long payloadBytes() {
+        return LogEntry.sizeOf(entries);
+    }
 }

@@ -12,4 +12,9 @@ import java.util.List;
  * @param term the follower's term
  * @param proposals the proposals, in their order of arrival
  */
-public record ForwardedProposals(long from, long to, long term, List<Proposal> proposals) implements Message {}
+public record ForwardedProposals(long from, long to, long term, List<Proposal> proposals) implements Message {
+    @Override
+    public long payloadBytes() {
+        return proposals.stream().mapToLong(Proposal::sizeInBytes).sum();
+    }
+}

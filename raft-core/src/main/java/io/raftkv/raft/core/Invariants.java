@@ -21,6 +21,17 @@ public final class Invariants {
         }
     }
 
+    /**
+     * Checks a setting.
+     *
+     * @throws IllegalArgumentException unless it {@code holds}, with the field, its value and the requirement
+     */
+    public static void require(boolean holds, String field, Object value, String requirement) {
+        if (!holds) {
+            throw new IllegalArgumentException(field + " is " + value + ", but must be " + requirement);
+        }
+    }
+
     /** Thrown when this server has broken, or was about to break, one of Raft's guarantees. */
     public static final class InvariantViolation extends IllegalStateException {
         private static final long serialVersionUID = 1;

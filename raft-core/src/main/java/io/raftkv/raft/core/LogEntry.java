@@ -1,6 +1,7 @@
 package io.raftkv.raft.core;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * One entry of the replicated log (P 5.3): a command for the state machine and the term when the leader received it.
@@ -50,6 +51,15 @@ public record LogEntry(long index, long term, EntryType type, long proposer, lon
     /** The size of this entry in bytes, as limits count it. */
     public int sizeInBytes() {
         return OVERHEAD_BYTES + payload.remaining();
+    }
+
+    /** The size of these entries together. */
+    public static long sizeOf(List<LogEntry> entries) {
+        long bytes = 0;
+        for (LogEntry entry : entries) {
+            bytes += entry.sizeInBytes();
+        }
+        return bytes;
     }
 
     /** Short, because lists of entries are printed in one line, such as {@code 5/t2 NO_OP} for index 5 and term 2. */

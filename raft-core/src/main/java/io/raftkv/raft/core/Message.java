@@ -68,4 +68,9 @@ public sealed interface Message
             case ForwardedChange ignored -> false;
         };
     }
+
+    /** The size of the entries or proposals in this message, as {@link LogEntry#sizeInBytes()} counts it. */
+    default long payloadBytes() {
+        return 0;
+    }
 }

@@ -133,7 +133,7 @@ final class Peer {
     private void send(List<LogEntry> entries, Leader leader, Raft raft) {
         raft.fired(Rule.SEND_ENTRIES);
         sendAppendEntries(entries, leader, raft);
-        long bytes = entries.stream().mapToLong(LogEntry::sizeInBytes).sum();
+        long bytes = LogEntry.sizeOf(entries);
         replication.sent(entries.getLast().index(), bytes, raft.now());
     }
 

@@ -1,6 +1,9 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Invariants.require;
+
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * The settings of the algorithm for this server and its cluster.
@@ -139,91 +142,60 @@ public record RaftConfig(
 
     /** The same with other timers. */
     public RaftConfig withTimers(Duration newElectionTimeout, Duration newHeartbeatInterval) {
-        return new RaftConfig(
-                self,
-                configuration,
-                newElectionTimeout,
-                newHeartbeatInterval,
-                windows,
-                retainedEntries,
-                priority,
-                readPolicy,
-                elections);
+        return with(draft -> {
+            draft.electionTimeout = newElectionTimeout;
+            draft.heartbeatInterval = newHeartbeatInterval;
+        });
     }
 
     /** The same with other windows. */
     public RaftConfig withWindows(Windows newWindows) {
-        return new RaftConfig(
-                self,
-                configuration,
-                electionTimeout,
-                heartbeatInterval,
-                newWindows,
-                retainedEntries,
-                priority,
-                readPolicy,
-                elections);
+        return with(draft -> draft.windows = newWindows);
     }
 
     /** The same with another number of {@code retainedEntries}. */
     public RaftConfig withRetainedEntries(long newRetainedEntries) {
-        return new RaftConfig(
-                self,
-                configuration,
-                electionTimeout,
-                heartbeatInterval,
-                windows,
-                newRetainedEntries,
-                priority,
-                readPolicy,
-                elections);
+        return with(draft -> draft.retainedEntries = newRetainedEntries);
     }
 
     /** The same with another priority. */
     public RaftConfig withPriority(int newPriority) {
-        return new RaftConfig(
-                self,
-                configuration,
-                electionTimeout,
-                heartbeatInterval,
-                windows,
-                retainedEntries,
-                newPriority,
-                readPolicy,
-                elections);
+        return with(draft -> draft.priority = newPriority);
     }
 
     /** The same with another {@code readPolicy}. */
     public RaftConfig withReadPolicy(ReadPolicy newReadPolicy) {
-        return new RaftConfig(
-                self,
-                configuration,
-                electionTimeout,
-                heartbeatInterval,
-                windows,
-                retainedEntries,
-                priority,
-                newReadPolicy,
-                elections);
+        return with(draft -> draft.readPolicy = newReadPolicy);
     }
 
     /** The same with other {@code elections}. */
     public RaftConfig withElections(Elections newElections) {
+        return with(draft -> draft.elections = newElections);
+    }
+
+    /** The settings that a {@code with} method can change. */
+    private final class Draft {
+        Duration electionTimeout = electionTimeout();
+        Duration heartbeatInterval = heartbeatInterval();
+        Windows windows = windows();
+        long retainedEntries = retainedEntries();
+        int priority = priority();
+        ReadPolicy readPolicy = readPolicy();
+        Elections elections = elections();
+    }
+
+    private RaftConfig with(Consumer<Draft> change) {
+        var draft = new Draft();
+        change.accept(draft);
         return new RaftConfig(
                 self,
                 configuration,
-                electionTimeout,
-                heartbeatInterval,
-                windows,
-                retainedEntries,
-                priority,
-                readPolicy,
-                newElections);
-    }
-
-    private static void require(boolean holds, String field, Object value, String requirement) {
-        if (!holds) {
-            throw new IllegalArgumentException(field + " is " + value + ", but must be " + requirement);
-        }
+                draft.electionTimeout,
+                draft.heartbeatInterval,
+                draft.windows,
+                draft.retainedEntries,
+                draft.priority,
+                draft.readPolicy,
+                draft.elections);
     }
 }

@@ -24,7 +24,7 @@ final class AnnouncedMembers {
     private final PeerGauges gauges;
     private Configuration announced = Configuration.NONE;
 
-    /** @param given addresses that are tried beside those in the configuration */
+    /** @param given addresses that are tried in addition to those in the configuration */
     AnnouncedMembers(long self, Transport transport, Map<Long, String> given, PeerGauges gauges) {
         this.self = self;
         this.transport = transport;
@@ -72,7 +72,7 @@ final class AnnouncedMembers {
         return !known.isBlank() && !address.isBlank() && !known.equals(address);
     }
 
-    /** Says which addresses count, if the server was started with others. */
+    /** Warns if the server was started with addresses that differ from those in the configuration. */
     private void reportMoved(SortedMap<Long, String> addresses) {
         var moved = new TreeMap<String, String>();
         addresses.forEach((member, known) -> {

@@ -104,24 +104,13 @@ final class ApplyQueue<R> {
     private void handOver(List<LogEntry> entries, ClientRequests<R> requests) {
         var waiting = new ArrayList<@Nullable CompletableFuture<R>>(entries.size());
         for (LogEntry entry : entries) {
-            waiting.add(entry.proposer() == self ? whoWaitsFor(entry, requests) : null);
+            waiting.add(entry.proposer() == self ? requests.committed(entry) : null);
         }
-        long bytes = LogWriter.bytesOf(entries);
+        long bytes = LogEntry.sizeOf(entries);
         applier.apply(new Applier.Batch<>(entries, waiting, bytes));
         bytesSincePersisting += bytes;
         handedOver = entries.getLast().index();
         entriesSincePersisting += entries.size();
-    }
-
-    private @Nullable CompletableFuture<R> whoWaitsFor(LogEntry entry, ClientRequests<R> requests) {
-        return switch (entry.type()) {
-            case COMMAND -> requests.whoWaitsFor(entry);
-            case CONFIGURATION -> {
-                requests.changed(entry);
-                yield null;
-            }
-            case NO_OP -> null;
-        };
     }
 
     /** A snapshot will replace all entries up to {@code lastIncludedIndex}. */

@@ -2,6 +2,7 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.MembershipChange;
@@ -10,6 +11,7 @@ import io.raftkv.raft.core.Raft;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,18 +48,13 @@ final class ClientRequests<R> {
     private final long maxPendingBytes;
 
     /** Bounded; requests that do not fit are refused. */
-    private final Mailbox<Arrival<R>> arrivals;
+    private final ArrayBlockingQueue<Arrival<R>> arrivals;
 
     private final List<Arrival<R>> drained = new ArrayList<>();
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
     private final PendingChanges changes = new PendingChanges();
     private final PendingTransfer transfer;
-
-    /** A membership change that waits for a leader, until its deadline. */
-    private record HeldChange(MembershipChange change, CompletableFuture<Configuration> answer, long deadline) {}
-
-    private final List<HeldChange> heldChanges = new ArrayList<>();
 
     ClientRequests(
             RaftNodeConfig config, Raft raft, Environment environment, Applier<R> applier, Consumer<Input> step) {
@@ -66,7 +63,7 @@ final class ClientRequests<R> {
         this.applier = applier;
         this.step = step;
         this.maxPendingBytes = 2 * config.raft().windows().maxUncommittedBytes();
-        this.arrivals = new Mailbox<>(config.maxPendingRequests());
+        this.arrivals = new ArrayBlockingQueue<>(config.maxPendingRequests());
         long timeoutNanos = config.requestTimeout().toNanos();
         this.proposals = new PendingProposals<>(
                 environment.random().nextLong(),
@@ -121,8 +118,7 @@ final class ClientRequests<R> {
             }
             case Arrival.OfRead<R>(var answer, boolean isQuery) -> reads.add(answer, isQuery, now);
             case Arrival.OfChange<R>(var change, var answer) ->
-                heldChanges.add(new HeldChange(
-                        change, answer, now + config.requestTimeout().toNanos()));
+                changes.add(change, answer, now + config.requestTimeout().toNanos());
             case Arrival.OfTransfer<R>(long target, var answer) -> {
                 step.accept(new Input.TransferRequested(target));
                 transfer.add(new PendingTransfer.Waiting(
@@ -132,12 +128,8 @@ final class ClientRequests<R> {
     }
 
     private boolean tooManyPending() {
-        int pending = proposals.size()
-                + reads.size()
-                + applier.waitingReaders()
-                + heldChanges.size()
-                + changes.size()
-                + transfer.size();
+        int pending = proposals.size() + reads.size() + applier.waitingReaders() + changes.size() + transfer.size();
+
         return pending >= config.maxPendingRequests();
     }
 
@@ -159,12 +151,7 @@ final class ClientRequests<R> {
         if (reads.hasWaiting()) {
             step.accept(new Input.ReadRequested(reads.ask(now)));
         }
-        for (HeldChange change : heldChanges) {
-            long number = proposals.nextNumber();
-            changes.add(number, change.answer(), change.deadline());
-            step.accept(new Input.MembershipChangeRequested(number, change.change()));
-        }
-        heldChanges.clear();
+        changes.submit(proposals::nextNumber, step);
         return !ready.isEmpty() && proposals.areHeld();
     }
 
@@ -190,17 +177,15 @@ final class ClientRequests<R> {
     }
 
     /**
-     * The future of the client that waits for the result of this entry, or null if none does. Called when the entry,
-     * proposed by this server, is about to be applied.
+     * An entry that this server proposed is about to be applied. Returns the future for its command's result, or null if
+     * no client waits for one.
      */
     @Nullable
-    CompletableFuture<R> whoWaitsFor(LogEntry entry) {
-        return proposals.remove(entry.proposal());
-    }
-
-    /** A configuration that a client of this server requested is committed. */
-    void changed(LogEntry entry) {
-        changes.complete(entry.proposal(), Configuration.decode(entry.payload()));
+    CompletableFuture<R> committed(LogEntry entry) {
+        if (entry.type() == EntryType.CONFIGURATION) {
+            changes.complete(entry.proposal(), Configuration.decode(entry.payload()));
+        }
+        return entry.type() == EntryType.COMMAND ? proposals.remove(entry.proposal()) : null;
     }
 
     /** The leader that the requests were sent to no longer leads. */
@@ -220,21 +205,11 @@ final class ClientRequests<R> {
         proposals.expire(now);
         reads.expire(now);
         changes.expire(now);
-        heldChanges.removeIf(held -> {
-            boolean late = held.deadline() <= now;
-            if (late) {
-                held.answer().completeExceptionally(new RaftException.NoLeader("no leader within the request timeout"));
-            }
-            return late;
-        });
     }
 
     /** When this loop must run again for client requests, in nanoseconds. */
     long nextDeadline() {
-        long next = Math.min(changes.nextDeadline(), Math.min(proposals.nextDeadline(), reads.nextDeadline()));
-        return heldChanges.isEmpty()
-                ? next
-                : Math.min(next, heldChanges.getFirst().deadline());
+        return Math.min(changes.nextDeadline(), Math.min(proposals.nextDeadline(), reads.nextDeadline()));
     }
 
     /** Fails all remaining requests. Called when the loop has stopped. */
@@ -244,8 +219,6 @@ final class ClientRequests<R> {
         reads.stop();
         changes.stop();
         transfer.stop();
-        heldChanges.forEach(change -> change.answer().completeExceptionally(stopped()));
-        heldChanges.clear();
     }
 
     /** Fails the requests that arrived after the last turn. Any thread may call it once the node is closed. */

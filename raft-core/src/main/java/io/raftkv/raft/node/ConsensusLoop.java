@@ -2,13 +2,11 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.Effects;
-import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PersistentState;
-import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.ReadPolicy;
 import io.raftkv.raft.snapshot.SnapshotPart;
@@ -16,6 +14,7 @@ import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -57,7 +56,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
      * From peers. Bounded; messages that do not fit are dropped. Separate from client requests, so that a flood of them
      * cannot crowd out the responses that a leader needs from its majority.
      */
-    private final Mailbox<Message> messages = new Mailbox<>(MAX_WAITING_MESSAGES);
+    private final ArrayBlockingQueue<Message> messages = new ArrayBlockingQueue<>(MAX_WAITING_MESSAGES);
 
     /** From this node's other loops. Bounded by the work that this loop has given them. */
     private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
@@ -160,7 +159,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         snapshots.loop().start();
         loop.start();
         participation.start(new Transport.Receiver() {
-            // Drops the message if the mailbox is full, as a network would.
+            // Drops the message if the queue is full, as a network would.
             @Override
             public void receive(Message message) {
                 if (messages.offer(message)) {
@@ -352,12 +351,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             return;
         }
         step(new Input.MessageReceived(admitted));
-        unwrittenBytes += switch (admitted) {
-            case AppendEntries request -> LogWriter.bytesOf(request.entries());
-            case ForwardedProposals forwarded ->
-                forwarded.proposals().stream().mapToLong(Proposal::sizeInBytes).sum();
-            default -> 0;
-        };
+        unwrittenBytes += admitted.payloadBytes();
         if (unwrittenBytes >= maxBytesPerForce) {
             replicate(now);
         }

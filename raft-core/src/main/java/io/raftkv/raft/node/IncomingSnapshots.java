@@ -2,6 +2,7 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
+import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.FreeSpace;
 import io.raftkv.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +30,22 @@ final class IncomingSnapshots {
         INSTALLING
     }
 
+    /**
+     * A snapshot and its latest offer. Another leader, or the same leader in a later term, may continue a transfer that
+     * an earlier one began.
+     */
+    private record Incoming(SnapshotPart.Offer offer, SnapshotReceiver receiver) {
+        long missingBytes() {
+            return offer.manifest().totalBytes() - receiver.offset();
+        }
+    }
+
     private final StateMachine<?> stateMachine;
     private final FreeSpace space;
     private final Transport transport;
     private final SnapshotLoop.Listener listener;
 
-    private @Nullable IncomingSnapshot incoming;
+    private @Nullable Incoming incoming;
     private Inbox inbox = Inbox.OPEN;
 
     /** What decides whether an offer is useful; set by the consensus loop. */
@@ -61,6 +72,7 @@ final class IncomingSnapshots {
     /** Another server offers a snapshot. */
     void offered(SnapshotPart.Offer offer) {
         InstallSnapshot request = offer.request();
+        long bytes = offer.manifest().totalBytes();
         if (request.term() < serverTerm.currentTerm()) {
             decline(
                     offer,
@@ -73,63 +85,74 @@ final class IncomingSnapshots {
         if (request.snapshot().lastIncluded().index() <= serverTerm.commitIndex()) {
             // The core's response tells the leader that this server does not need the snapshot.
             listener.snapshotArrived(request);
-            transport.send(new SnapshotPart.Progress(
-                    request.to(),
-                    request.from(),
-                    offer.snapshotId(),
-                    offer.manifest().totalBytes()));
+            acknowledge(offer, bytes);
             return;
         }
-        IncomingSnapshot current = incoming;
-        if (current == null || !current.manifest().equals(offer.manifest())) {
-            if (!space.hasRoomFor(offer.manifest().totalBytes())) {
-                LOG.warn(
-                        "cannot receive a snapshot of {} bytes: {}",
-                        offer.manifest().totalBytes(),
-                        space.describe());
-                decline(
-                        offer,
-                        "the disk has no room for its " + offer.manifest().totalBytes() + " bytes");
+        Incoming current = incoming;
+        if (current == null || !current.offer().manifest().equals(offer.manifest())) {
+            if (!space.hasRoomFor(bytes)) {
+                LOG.warn("cannot receive a snapshot of {} bytes: {}", bytes, space.describe());
+                decline(offer, "the disk has no room for its " + bytes + " bytes");
                 return;
             }
-            closeIncoming();
-            current = new IncomingSnapshot(offer, stateMachine.receive(offer.manifest()), transport);
-            incoming = current;
+            close();
+            current = new Incoming(offer, stateMachine.receive(offer.manifest()));
             LOG.info(
                     "receiving a snapshot from={} lastIncludedIndex={} bytes={} alreadyReceived={}",
                     Long.toHexString(offer.from()),
                     offer.manifest().lastIncludedIndex(),
-                    offer.manifest().totalBytes(),
-                    current.offset());
+                    bytes,
+                    current.receiver().offset());
         }
-        current.offered(offer);
+        incoming = new Incoming(offer, current.receiver());
+        acknowledge(offer, current.receiver().offset());
+    }
+
+    private void acknowledge(SnapshotPart.Offer offer, long offset) {
+        transport.send(new SnapshotPart.Progress(offer.to(), offer.from(), offer.snapshotId(), offset));
     }
 
     private void decline(SnapshotPart.Offer offer, String reason) {
         transport.send(new SnapshotPart.Declined(offer.to(), offer.from(), offer.snapshotId(), reason));
     }
 
-    /** Adds a chunk of the snapshot that was offered last; other chunks are dropped. */
+    /** Appends a chunk if it is the next one of the snapshot that was offered last; other chunks are dropped. */
     void add(SnapshotPart.Chunk chunk) {
-        IncomingSnapshot current = incoming;
-        if (inbox == Inbox.OPEN && current != null && current.manifest().id() == chunk.snapshotId()) {
-            current.add(chunk);
+        Incoming current = incoming;
+        if (inbox != Inbox.OPEN || current == null || current.offer().snapshotId() != chunk.snapshotId()) {
+            return;
+        }
+        SnapshotReceiver receiver = current.receiver();
+        boolean fits = chunk.offset() == receiver.offset()
+                && chunk.data().remaining() <= current.missingBytes()
+                && SnapshotPart.Chunk.checksumOf(chunk.data()) == chunk.checksum();
+        if (fits) {
+            receiver.write(chunk.data().duplicate());
+            if (current.missingBytes() > 0) { // the last chunk is acknowledged when it is durable
+                acknowledge(current.offer(), receiver.offset());
+            }
+        } else if (chunk.offset() > receiver.offset()) {
+            acknowledge(current.offer(), receiver.offset()); // an earlier chunk is late or lost: ask for it again
         }
     }
 
     /** When the snapshot is complete, makes it durable and passes it to the core. */
     void checkArrival() {
-        IncomingSnapshot current = incoming;
-        if (inbox == Inbox.OPEN && current != null && current.isComplete()) {
+        Incoming current = incoming;
+        if (inbox == Inbox.OPEN && current != null && current.missingBytes() == 0) {
+            current.receiver().complete();
+            acknowledge(current.offer(), current.receiver().offset());
             inbox = Inbox.DECIDING;
-            listener.snapshotArrived(current.request());
+            listener.snapshotArrived(current.offer().request());
         }
     }
 
     /** The core does not need the snapshot that has arrived. */
     void notNeeded(InstallSnapshot request) {
-        IncomingSnapshot undecided = incoming;
-        if (inbox == Inbox.DECIDING && undecided != null && undecided.request().equals(request)) {
+        Incoming undecided = incoming;
+        if (inbox == Inbox.DECIDING
+                && undecided != null
+                && undecided.offer().request().equals(request)) {
             reopen();
         }
     }
@@ -145,18 +168,14 @@ final class IncomingSnapshots {
 
     /** Other snapshots may be received again. */
     void reopen() {
-        closeIncoming();
+        close();
         inbox = Inbox.OPEN;
     }
 
-    /** The node has stopped. */
+    /** Ends the current transfer, if there is one. */
     void close() {
-        closeIncoming();
-    }
-
-    private void closeIncoming() {
         if (incoming != null) {
-            incoming.close();
+            incoming.receiver().close();
             incoming = null;
         }
     }

@@ -35,7 +35,7 @@ final class LogWriter implements LoopBody {
                 long bytes = 0;
                 for (Effects.Write write : writes) {
                     if (write instanceof Effects.Write.Append(var entries)) {
-                        bytes += LogWriter.bytesOf(entries);
+                        bytes += LogEntry.sizeOf(entries);
                     }
                 }
                 return bytes;
@@ -67,7 +67,7 @@ final class LogWriter implements LoopBody {
         void readToApply(List<LogEntry> entries);
     }
 
-    /** How often an idle loop checks for free space: other programs fill a disk, or empty it, while nobody writes here. */
+    /** How often an idle loop checks for free space: other programs fill a disk, or empty it, while this server writes nothing. */
     private static final long CHECK_SPACE_EVERY_NANOS = 1_000_000_000;
 
     /**
@@ -163,7 +163,7 @@ final class LogWriter implements LoopBody {
         }
         if (!done.isEmpty()) {
             force(done);
-            letGo(done);
+            sendWaitingMessages(done);
         } else if (storage.hasMoreToFree()) {
             storage.sync();
         }
@@ -171,14 +171,6 @@ final class LogWriter implements LoopBody {
             loop.wake();
         }
         return now + CHECK_SPACE_EVERY_NANOS;
-    }
-
-    static long bytesOf(List<LogEntry> entries) {
-        long bytes = 0;
-        for (LogEntry entry : entries) {
-            bytes += entry.sizeInBytes();
-        }
-        return bytes;
     }
 
     private void force(List<Job.Write> batch) {
@@ -197,7 +189,7 @@ final class LogWriter implements LoopBody {
     }
 
     /** Sends to peers first, because their messages need nothing else from this server. */
-    private void letGo(List<Job.Write> durable) {
+    private void sendWaitingMessages(List<Job.Write> durable) {
         var toSelf = new ArrayList<Message>();
         for (Job.Write write : durable) {
             for (Message message : write.thenSend()) {

@@ -5,7 +5,6 @@ import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.Transport;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * Sends one snapshot to one server. It offers the snapshot, continues from the offset in the server's answer, and keeps
@@ -17,16 +16,27 @@ final class OutgoingSnapshot {
     private static final long RETRIES_BEFORE_GIVING_UP = 10;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
+    private enum State {
+        /** Waits for the server to say from which offset to continue. */
+        OFFERED,
+        /** Sends chunks. Falls back to {@link #OFFERED} if the server stops answering. */
+        SENDING,
+        /** Sends nothing until it is time to give up, because the server would probably decline again. */
+        DECLINED,
+        /** The server has acknowledged every byte. */
+        COMPLETE,
+        /** The server has made no progress for too long. */
+        GIVEN_UP
+    }
+
     private final InstallSnapshot request;
     private final Snapshot snapshot;
     private final RaftNodeConfig.Snapshots config;
     private final Transport transport;
 
-    /** Whether the server has answered the offer. Only then is the offset known from which to continue. */
-    private boolean accepted;
+    private final long totalBytes;
 
-    private boolean ended;
-    private boolean declined;
+    private State state = State.OFFERED;
     private long sent;
     private long acknowledged;
 
@@ -40,7 +50,7 @@ final class OutgoingSnapshot {
     private long retryAt;
 
     /** When the next chunk may be sent without exceeding the rate limit, in nanoseconds. */
-    private long mayGoOnAt;
+    private long nextChunkAt;
 
     OutgoingSnapshot(
             InstallSnapshot request,
@@ -52,6 +62,7 @@ final class OutgoingSnapshot {
         this.snapshot = snapshot;
         this.config = config;
         this.transport = transport;
+        this.totalBytes = snapshot.manifest().totalBytes();
         this.lastProgress = now;
         offer(now);
     }
@@ -66,7 +77,11 @@ final class OutgoingSnapshot {
 
     /** Whether the whole snapshot was acknowledged, or the transfer was given up. */
     boolean hasEnded() {
-        return ended;
+        return state == State.COMPLETE || state == State.GIVEN_UP;
+    }
+
+    boolean isComplete() {
+        return state == State.COMPLETE;
     }
 
     /** Bytes that the server has acknowledged. */
@@ -75,100 +90,77 @@ final class OutgoingSnapshot {
     }
 
     private void offer(long now) {
-        accepted = false;
+        state = State.OFFERED;
         retryAt = now + config.giveUpAfter().toNanos() / RETRIES_BEFORE_GIVING_UP;
         transport.send(new SnapshotPart.Offer(request, snapshot.manifest()));
     }
 
     /** The server has all bytes before {@code offset}. */
     void progress(long offset, long now) {
-        if (declined || offset > snapshot.manifest().totalBytes()) {
+        if (state == State.DECLINED || hasEnded() || offset > totalBytes) {
             return;
         }
-        boolean answersOffer = !accepted;
-        boolean asksAgain = accepted && offset == acknowledged && sent > acknowledged && askedAgainFor != offset;
-        if (asksAgain) {
+        if (state == State.OFFERED) {
+            sent = offset;
+            advance(offset, now);
+        } else if (offset > acknowledged) {
+            advance(offset, now);
+        } else if (offset == acknowledged && sent > acknowledged && askedAgainFor != offset) {
             askedAgainFor = offset;
             sent = offset;
         }
-        if (answersOffer || offset > acknowledged) {
-            lastProgress = now;
-            retryAt = now + config.giveUpAfter().toNanos() / RETRIES_BEFORE_GIVING_UP;
-            acknowledged = offset;
-        }
-        if (answersOffer) {
-            accepted = true;
-            sent = offset;
-        }
-        if (acknowledged == snapshot.manifest().totalBytes()) {
-            ended = true;
-        }
     }
 
-    /**
-     * The server declined the snapshot and would probably decline another one now, so nothing is sent to it for a
-     * while.
-     */
-    void declined(long now) {
-        declined = true;
-        accepted = false;
+    private void advance(long offset, long now) {
+        state = offset == totalBytes ? State.COMPLETE : State.SENDING;
+        acknowledged = offset;
         lastProgress = now;
+        retryAt = now + config.giveUpAfter().toNanos() / RETRIES_BEFORE_GIVING_UP;
     }
 
-    /** Whether the whole snapshot has arrived. */
-    boolean isComplete() {
-        return acknowledged == snapshot.manifest().totalBytes() && accepted;
+    void declined(long now) {
+        if (!hasEnded()) {
+            state = State.DECLINED;
+            lastProgress = now;
+        }
     }
 
     /** Sends as much as the window and the rate limit allow. Returns when to call it again, in nanoseconds. */
     long run(long now) {
-        if (!ended && now - lastProgress >= config.giveUpAfter().toNanos()) {
-            ended = true;
+        long giveUpAt = lastProgress + config.giveUpAfter().toNanos();
+        if (!hasEnded() && now - giveUpAt >= 0) {
+            state = State.GIVEN_UP;
         }
-        if (ended) {
-            return LoopBody.WHEN_WOKEN;
-        }
-        if (declined) {
-            return lastProgress + config.giveUpAfter().toNanos();
-        }
+        return switch (state) {
+            case OFFERED, SENDING -> send(now);
+            case DECLINED -> giveUpAt;
+            case COMPLETE, GIVEN_UP -> LoopBody.WHEN_WOKEN;
+        };
+    }
+
+    private long send(long now) {
         if (now >= retryAt) {
             offer(now);
         }
-        boolean throttled = false;
-        while (accepted && hasMoreToSend() && sent - acknowledged < config.windowBytes() && !throttled) {
-            throttled = now < mayGoOnAt;
-            if (!throttled) {
-                sendChunk(now);
+        while (state == State.SENDING && sent < totalBytes && sent - acknowledged < config.windowBytes()) {
+            if (now < nextChunkAt) {
+                return Math.min(retryAt, nextChunkAt);
             }
+            sendChunk(now);
         }
-        return throttled ? Math.min(retryAt, mayGoOnAt) : retryAt;
-    }
-
-    private boolean hasMoreToSend() {
-        return sent < snapshot.manifest().totalBytes();
+        return retryAt;
     }
 
     private void sendChunk(long now) {
-        int length = (int) Math.min(config.chunkBytes(), snapshot.manifest().totalBytes() - sent);
+        int length = (int) Math.min(config.chunkBytes(), totalBytes - sent);
         var data = ByteBuffer.allocate(length);
         snapshot.read(sent, data);
-        data.flip();
+        int checksum = SnapshotPart.Chunk.checksumOf(data.flip());
         transport.send(new SnapshotPart.Chunk(
-                request.from(),
-                request.to(),
-                snapshot.manifest().id(),
-                sent,
-                checksumOf(data),
-                data.asReadOnlyBuffer()));
+                request.from(), request.to(), snapshot.manifest().id(), sent, checksum, data.asReadOnlyBuffer()));
         sent += length;
         if (config.bytesPerSecond() != Long.MAX_VALUE) {
-            mayGoOnAt = Math.max(mayGoOnAt, now) + length * NANOS_PER_SECOND / config.bytesPerSecond();
+            nextChunkAt = Math.max(nextChunkAt, now) + length * NANOS_PER_SECOND / config.bytesPerSecond();
         }
-    }
-
-    static int checksumOf(ByteBuffer data) {
-        var checksum = new CRC32C();
-        checksum.update(data.duplicate());
-        return (int) checksum.getValue();
     }
 }

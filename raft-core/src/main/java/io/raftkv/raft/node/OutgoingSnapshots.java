@@ -122,11 +122,6 @@ final class OutgoingSnapshots {
             if (transfer.hasEnded()) {
                 all.remove();
                 takenUsedAt = now;
-                if (transfer.isComplete()) {
-                    metrics.snapshotSent(transfer.acknowledged());
-                } else {
-                    metrics.snapshotGivenUp(transfer.acknowledged());
-                }
                 reportEnd(transfer);
                 listener.snapshotTransferEnded(transfer.request());
             }
@@ -143,13 +138,15 @@ final class OutgoingSnapshots {
         return next;
     }
 
-    private static void reportEnd(OutgoingSnapshot transfer) {
+    private void reportEnd(OutgoingSnapshot transfer) {
         String to = Long.toHexString(transfer.request().to());
         long index = transfer.snapshot().manifest().lastIncludedIndex();
         long bytes = transfer.snapshot().manifest().totalBytes();
         if (transfer.isComplete()) {
+            metrics.snapshotSent(bytes);
             LOG.info("snapshot sent to={} lastIncludedIndex={} bytes={}", to, index, bytes);
         } else {
+            metrics.snapshotGivenUp(transfer.acknowledged());
             LOG.warn(
                     "snapshot transfer stopped, will resume when the follower answers again to={}"
                             + " lastIncludedIndex={} acknowledgedBytes={} bytes={}",
@@ -171,16 +168,11 @@ final class OutgoingSnapshots {
     }
 
     private boolean closeIfUnused(Snapshot snapshot) {
-        if (isInUse(snapshot)) {
+        if (outgoing.values().stream().map(OutgoingSnapshot::snapshot).anyMatch(snapshot::equals)) {
             return false;
         }
         snapshot.close();
         return true;
-    }
-
-    private boolean isInUse(Snapshot snapshot) {
-        return outgoing.values().stream()
-                .anyMatch(transfer -> transfer.snapshot().equals(snapshot));
     }
 
     /** The node has stopped. */

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * does not remember this server, it was elected without its vote. It then has all entries that may have been
  * acknowledged with this server's help.
  *
- * <p>One case cannot be recognized: this server has lost its disk, and of the others only such members run that have no
- * entries and were never connected to this one while it took part. To exclude it, wait until every member has entries
+ * <p>One case cannot be recognized: this server has lost its disk, and every other running member has no entries
+ * and was never connected to this server while it took part. To exclude it, wait until every member has entries
  * before the cluster stores anything important.
  */
 final class Participation implements Transport.Introductions {
@@ -235,7 +235,7 @@ final class Participation implements Transport.Introductions {
     @Override
     public void refused(long peer) {
         synchronized (this) {
-            // Nobody can stop a server that has data, or that has begun to take part.
+            // A peer cannot stop a server that has data, or that has begun to take part.
             if (isDecided || hasBegun) {
                 return;
             }

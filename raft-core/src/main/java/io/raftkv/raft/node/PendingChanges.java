@@ -1,26 +1,45 @@
 package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Refusal;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
-/** Membership changes that this server's clients wait for, from the moment they are passed to the core. */
+/** Membership changes that this server's clients wait for. */
 final class PendingChanges {
 
-    private record Pending(CompletableFuture<Configuration> answer, long deadline) {}
+    private record Pending(MembershipChange change, CompletableFuture<Configuration> answer, long deadline) {}
 
+    /** Changes that wait for a leader, in the order of their deadlines. */
+    private final List<Pending> held = new ArrayList<>();
+
+    /** Changes that the core has received, by number. All of them are older than the held ones. */
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
     int size() {
-        return pending.size();
+        return held.size() + pending.size();
     }
 
-    /** Adds a change that is being passed to the core. Changes must be added in the order of their deadlines. */
-    void add(long number, CompletableFuture<Configuration> answer, long deadline) {
-        pending.put(number, new Pending(answer, deadline));
+    void add(MembershipChange change, CompletableFuture<Configuration> answer, long deadline) {
+        held.add(new Pending(change, answer, deadline));
+    }
+
+    /** Passes the held changes to the core. */
+    void submit(LongSupplier numbers, Consumer<Input> step) {
+        for (Pending next : held) {
+            long number = numbers.getAsLong();
+            pending.put(number, next);
+            step.accept(new Input.MembershipChangeRequested(number, next.change()));
+        }
+        held.clear();
     }
 
     /** The entry that completes the change is committed. */
@@ -57,40 +76,36 @@ final class PendingChanges {
 
     /** The leader that the changes were sent to no longer leads. Its successor may complete them or not. */
     void loseLeader() {
-        pending.values()
-                .forEach(lost -> lost.answer()
-                        .completeExceptionally(
-                                new RaftException.OutcomeUnknown("the leader was lost during the membership change")));
-        pending.clear();
+        giveUp(Long.MAX_VALUE, "the leader was lost during the membership change");
     }
 
     /** Fails the changes whose time is up. */
     void expire(long now) {
-        Iterator<Pending> all = pending.values().iterator();
-        while (all.hasNext()) {
-            Pending next = all.next();
-            if (next.deadline() > now) {
-                return;
-            }
-            all.remove();
-            next.answer()
-                    .completeExceptionally(new RaftException.OutcomeUnknown(
-                            "the membership change did not complete within the request timeout"));
+        if (now >= nextDeadline()) {
+            giveUp(now, "the membership change did not complete within the request timeout");
+            fail(held, now, new RaftException.NoLeader("no leader within the request timeout"));
         }
     }
 
     /** The node stops. */
     void stop() {
-        pending.values()
-                .forEach(next ->
-                        next.answer().completeExceptionally(new RaftException.OutcomeUnknown("the server stopped")));
-        pending.clear();
+        giveUp(Long.MAX_VALUE, "the server stopped");
+        fail(held, Long.MAX_VALUE, ClientRequests.stopped());
+    }
+
+    private void giveUp(long dueBy, String reason) {
+        fail(pending.values(), dueBy, new RaftException.OutcomeUnknown(reason));
+    }
+
+    private static void fail(Collection<Pending> changes, long dueBy, RaftException failure) {
+        var due = changes.stream().filter(next -> next.deadline() <= dueBy).toList();
+        changes.removeIf(next -> next.deadline() <= dueBy);
+        due.forEach(next -> next.answer().completeExceptionally(failure));
     }
 
     /** When {@link #expire} must be called next. */
     long nextDeadline() {
-        return pending.isEmpty()
-                ? LoopBody.WHEN_WOKEN
-                : pending.values().iterator().next().deadline();
+        Collection<Pending> oldest = pending.isEmpty() ? held : pending.values();
+        return oldest.isEmpty() ? LoopBody.WHEN_WOKEN : oldest.iterator().next().deadline();
     }
 }

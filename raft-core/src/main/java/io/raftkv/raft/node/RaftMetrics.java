@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Timer;
 import io.raftkv.raft.core.RoleName;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /** The meters of one node. Prometheus exports them as {@code raft_term}, {@code raft_force_seconds} and so on. */
 final class RaftMetrics {
@@ -51,39 +52,24 @@ final class RaftMetrics {
 
     /** Registers gauges for the status that the node publishes after each turn. */
     void observe(Supplier<RaftStatus> status) {
+        gauge(status, "raft.term", "Latest term that this server has seen", RaftStatus::term);
+        gauge(status, "raft.is.leader", "1 if this server leads", now -> now.role() == RoleName.LEADER ? 1 : 0);
+        gauge(status, "raft.has.leader", "1 if this server knows a leader", now -> now.leader() == 0 ? 0 : 1);
+        gauge(status, "raft.first.log.index", "Index of the first log entry that is stored", RaftStatus::firstLogIndex);
+        gauge(status, "raft.last.log.index", "Index of the last log entry", RaftStatus::lastLogIndex);
+        gauge(status, "raft.commit.index", "Index of the last entry known to be committed", RaftStatus::commitIndex);
+        gauge(status, "raft.applied.index", "Index of the last entry applied", RaftStatus::appliedIndex);
         gauge(
-                "raft.term",
-                "Latest term that this server has seen",
-                () -> status.get().term());
-        gauge("raft.is.leader", "1 if this server leads", () -> status.get().role() == RoleName.LEADER ? 1 : 0);
-        gauge(
-                "raft.has.leader",
-                "1 if this server knows a leader",
-                () -> status.get().leader() == 0 ? 0 : 1);
-        gauge(
-                "raft.first.log.index",
-                "Index of the first log entry that is stored",
-                () -> status.get().firstLogIndex());
-        gauge(
-                "raft.last.log.index",
-                "Index of the last log entry",
-                () -> status.get().lastLogIndex());
-        gauge(
-                "raft.commit.index",
-                "Index of the last entry known to be committed",
-                () -> status.get().commitIndex());
-        gauge(
-                "raft.applied.index",
-                "Index of the last entry applied",
-                () -> status.get().appliedIndex());
-        gauge(
+                status,
                 "raft.voters",
                 "Voters of the latest configuration",
-                () -> status.get().configuration().voters().size());
+                now -> now.configuration().voters().size());
     }
 
-    private void gauge(String name, String description, Supplier<Number> value) {
-        Gauge.builder(name, value).description(description).register(registry);
+    private void gauge(Supplier<RaftStatus> status, String name, String description, ToLongFunction<RaftStatus> value) {
+        Gauge.builder(name, () -> value.applyAsLong(status.get()))
+                .description(description)
+                .register(registry);
     }
 
     /** Registers a gauge for the length of a queue in front of a stage. */

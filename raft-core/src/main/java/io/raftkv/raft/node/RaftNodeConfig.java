@@ -1,9 +1,12 @@
 package io.raftkv.raft.node;
 
+import static io.raftkv.raft.core.Invariants.require;
+
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.storage.StorageOptions;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The configuration of a node.
@@ -160,91 +163,60 @@ public record RaftNodeConfig(
 
     /** This configuration with another limit for the size of a command. */
     public RaftNodeConfig withMaxCommandBytes(int newMaxCommandBytes) {
-        return new RaftNodeConfig(
-                clusterId,
-                raft,
-                storage,
-                maxPendingRequests,
-                newMaxCommandBytes,
-                requestTimeout,
-                persistEvery,
-                snapshots,
-                addresses);
+        return with(draft -> draft.maxCommandBytes = newMaxCommandBytes);
     }
 
     /** This configuration with other storage options. */
     public RaftNodeConfig withStorage(StorageOptions newStorage) {
-        return new RaftNodeConfig(
-                clusterId,
-                raft,
-                newStorage,
-                maxPendingRequests,
-                maxCommandBytes,
-                requestTimeout,
-                persistEvery,
-                snapshots,
-                addresses);
+        return with(draft -> draft.storage = newStorage);
     }
 
     /** This configuration with another limit and timeout for pending requests. */
     public RaftNodeConfig withRequests(int newMaxPendingRequests, Duration newRequestTimeout) {
-        return new RaftNodeConfig(
-                clusterId,
-                raft,
-                storage,
-                newMaxPendingRequests,
-                maxCommandBytes,
-                newRequestTimeout,
-                persistEvery,
-                snapshots,
-                addresses);
+        return with(draft -> {
+            draft.maxPendingRequests = newMaxPendingRequests;
+            draft.requestTimeout = newRequestTimeout;
+        });
     }
 
     /** This configuration with another interval for making the state durable. */
     public RaftNodeConfig withPersistEvery(PersistEvery newPersistEvery) {
-        return new RaftNodeConfig(
-                clusterId,
-                raft,
-                storage,
-                maxPendingRequests,
-                maxCommandBytes,
-                requestTimeout,
-                newPersistEvery,
-                snapshots,
-                addresses);
+        return with(draft -> draft.persistEvery = newPersistEvery);
     }
 
     /** This configuration with other settings for snapshots. */
     public RaftNodeConfig withSnapshots(Snapshots newSnapshots) {
-        return new RaftNodeConfig(
-                clusterId,
-                raft,
-                storage,
-                maxPendingRequests,
-                maxCommandBytes,
-                requestTimeout,
-                persistEvery,
-                newSnapshots,
-                addresses);
+        return with(draft -> draft.snapshots = newSnapshots);
     }
 
     /** This configuration with other addresses. */
     public RaftNodeConfig withAddresses(Map<Long, String> newAddresses) {
+        return with(draft -> draft.addresses = newAddresses);
+    }
+
+    /** The settings that a {@code with} method can change. */
+    private final class Draft {
+        StorageOptions storage = storage();
+        int maxPendingRequests = maxPendingRequests();
+        int maxCommandBytes = maxCommandBytes();
+        Duration requestTimeout = requestTimeout();
+        PersistEvery persistEvery = persistEvery();
+        Snapshots snapshots = snapshots();
+        Map<Long, String> addresses = addresses();
+    }
+
+    private RaftNodeConfig with(Consumer<Draft> change) {
+        var draft = new Draft();
+        change.accept(draft);
         return new RaftNodeConfig(
                 clusterId,
                 raft,
-                storage,
-                maxPendingRequests,
-                maxCommandBytes,
-                requestTimeout,
-                persistEvery,
-                snapshots,
-                newAddresses);
-    }
-
-    private static void require(boolean holds, String field, Object value, String requirement) {
-        if (!holds) {
-            throw new IllegalArgumentException(field + " is " + value + ", but must be " + requirement);
-        }
+                draft.storage,
+                draft.maxPendingRequests,
+                draft.maxCommandBytes,
+                draft.requestTimeout,
+                draft.persistEvery,
+                draft.snapshots,
+                draft.addresses);
     }
 }

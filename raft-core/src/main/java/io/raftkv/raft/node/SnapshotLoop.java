@@ -5,6 +5,7 @@ import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.FreeSpace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -48,7 +49,7 @@ final class SnapshotLoop<R> implements LoopBody {
     private final Loop loop;
 
     private final ConcurrentLinkedQueue<Runnable> jobs = new ConcurrentLinkedQueue<>();
-    private final Mailbox<SnapshotPart> parts = new Mailbox<>(MAX_WAITING_PARTS);
+    private final ArrayBlockingQueue<SnapshotPart> parts = new ArrayBlockingQueue<>(MAX_WAITING_PARTS);
     private final List<SnapshotPart> drained = new ArrayList<>();
 
     private final OutgoingSnapshots outgoing;

@@ -36,7 +36,7 @@ final class ThreadLoop implements Loop {
     /** Held by the thread that runs the body. */
     private final ReentrantLock turn = new ReentrantLock();
 
-    /** Whether there is new work. It is done by the thread that holds the turn, or else by the one that sets this. */
+    /** Whether there is new work. The thread that sets this flag starts a turn, unless one is running. */
     private final AtomicBoolean woken = new AtomicBoolean();
 
     /** The event loop that has promised to run the body, null if none. */
@@ -73,7 +73,7 @@ final class ThreadLoop implements Loop {
     @Override
     public void takeTurn() {
         if (woken.getAndSet(true) || !started) {
-            return; // whoever runs the body next will find the new work
+            return; // the next turn will find the new work
         }
         for (int turns = 0; turns < MAX_TURNS; turns++) {
             if (turn.isHeldByCurrentThread() || !turn.tryLock()) {

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  */
 public final class Damage {
 
-    /** What often has a meaning, in texts and in binary formats. */
+    /** Bytes that often have a special meaning in text or binary formats. */
     private static final String SPECIAL = "\0\1\u007f\u0080\u00ff \n\r\t\"'\\{}[]()<>:,;#&*!|-+.0129eE/";
 
     private Damage() {}

@@ -1,14 +1,19 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
+import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.FaultSchedule.Timed;
+import java.util.Comparator;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** Carries out {@link Fault}s in a cluster. */
 public final class FaultInjector {
+
+    private static final long REPLACE_EVERY_NANOS = 500_000_000;
 
     private final Simulation simulation;
     private final SimulatedCluster<?> cluster;
@@ -102,7 +107,33 @@ public final class FaultInjector {
     private void rebuild(long id) {
         if (cluster.hasRefusedToStart(id)) {
             cluster.rebuild(id);
-            new Replacement(simulation, cluster, id).pursue();
+            keepReplacing(id);
+        }
+    }
+
+    /**
+     * Does the operator's work after a rebuild, whenever the leader's configuration contains the old member. It can
+     * appear there later, if an earlier change was to add it.
+     */
+    private void keepReplacing(long former) {
+        cluster.leaders().stream()
+                .map(cluster::node)
+                .max(Comparator.comparingLong(node -> node.status().term()))
+                .ifPresent(leader -> replace(former, leader));
+        simulation.schedule(REPLACE_EVERY_NANOS, () -> keepReplacing(former));
+    }
+
+    /** Replaces a member by the server that is now on its machine, in a single change. */
+    private void replace(long former, RaftNode<?> leader) {
+        Configuration members = leader.status().configuration();
+        if (members.contains(former)) {
+            long successor = cluster.identityOf(former);
+            String address = SimulatedCluster.addressOf(successor);
+            Step add =
+                    members.isVoter(former) ? new Step.AddVoter(successor, address) : new Step.Join(successor, address);
+            Step remove = new Step.Remove(former);
+            var change = members.contains(successor) ? MembershipChange.of(remove) : MembershipChange.of(add, remove);
+            noteOutcome("replacement of S" + former, leader.changeMembers(change));
         }
     }
 
@@ -130,7 +161,7 @@ public final class FaultInjector {
     /** Sends the request to a leader or, if there is none, to any running server, which forwards it. */
     private void changeMembers(MembershipChange asked) {
         var change = new MembershipChange(
-                asked.steps().stream().map(this::ofWhoIsThereNow).toList(), asked.safety());
+                asked.steps().stream().map(this::forCurrentServer).toList(), asked.safety());
         for (Step step : change.steps()) {
             boolean isNew =
                     step instanceof Step.AddLearner || step instanceof Step.Join || step instanceof Step.AddVoter;
@@ -146,7 +177,7 @@ public final class FaultInjector {
     }
 
     /** The same step for the server that is now on the machine of the server in {@code step}. */
-    private Step ofWhoIsThereNow(Step step) {
+    private Step forCurrentServer(Step step) {
         long id = cluster.identityOf(step.server());
         String address = SimulatedCluster.addressOf(id);
         return switch (step) {

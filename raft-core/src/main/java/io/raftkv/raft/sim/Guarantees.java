@@ -4,9 +4,9 @@ import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.TermRuns;
 import io.raftkv.raft.world.Figure3;
 import io.raftkv.raft.world.GuaranteeBroken;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,7 @@ public final class Guarantees {
         translating(() -> figure3.applies(server, entry));
     }
 
-    /** A node would take a runtime exception for a failure of its own, and only stop itself. */
+    /** A simulation is a test, so it reports a violation as an {@link AssertionError}. */
     private static void translating(Runnable report) {
         try {
             report.run();
@@ -77,7 +77,9 @@ public final class Guarantees {
         }
         List<LogPosition> termRuns = log.termRuns();
         if (log.lastIndex() != seen.lastIndex || !termRuns.equals(seen.termRuns)) {
-            long common = Math.min(log.lastIndex(), commonPrefix(seen, log.firstIndex(), termRuns));
+            long common = termRuns.equals(seen.termRuns)
+                    ? Math.min(seen.lastIndex, log.lastIndex())
+                    : commonPrefix(seen, log);
             if (leads && seen.leaderOfTerm == term && common < seen.lastIndex) {
                 figure3.leaderDeletes(server, term, common + 1);
             }
@@ -112,32 +114,19 @@ public final class Guarantees {
      * The last index up to which a log is unchanged, as far as this can be checked: compacted entries were committed,
      * and are checked as such.
      */
-    private static long commonPrefix(Seen seen, long firstIndex, List<LogPosition> nowRuns) {
-        long from = Math.max(seen.firstIndex, firstIndex);
-        List<LogPosition> before = from == seen.firstIndex ? seen.termRuns : behind(from, seen.termRuns);
-        List<LogPosition> now = from == firstIndex ? nowRuns : behind(from, nowRuns);
-        for (int i = 0; i < Math.max(before.size(), now.size()); i++) {
-            boolean both = i < before.size() && i < now.size();
-            if (!both || !before.get(i).equals(now.get(i))) {
-                long changedBefore = i < before.size() ? before.get(i).index() : Long.MAX_VALUE;
-                long changedNow = i < now.size() ? now.get(i).index() : Long.MAX_VALUE;
-                return Math.min(seen.lastIndex, Math.min(changedBefore, changedNow) - 1);
+    private static long commonPrefix(Seen seen, Log log) {
+        long common = Math.min(seen.lastIndex, log.lastIndex());
+        long first = Math.max(seen.firstIndex, log.firstIndex());
+        var before = new TermRuns(new LogPosition(seen.firstIndex - 1, 0), seen.termRuns);
+        // Two logs can begin to differ only where a term begins in one of them.
+        for (List<LogPosition> runs : List.of(seen.termRuns, log.termRuns())) {
+            for (LogPosition run : runs) {
+                long index = Math.max(first, run.index());
+                if (index <= common && before.termAt(index) != log.termAt(index)) {
+                    common = index - 1;
+                }
             }
         }
-        return seen.lastIndex;
-    }
-
-    /** The runs of terms as if the log began with {@code firstIndex}. */
-    private static List<LogPosition> behind(long firstIndex, List<LogPosition> runs) {
-        var behind = new ArrayList<LogPosition>();
-        for (LogPosition run : runs) {
-            if (run.index() <= firstIndex) {
-                behind.clear();
-                behind.add(new LogPosition(firstIndex, run.term()));
-            } else {
-                behind.add(run);
-            }
-        }
-        return behind;
+        return common;
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  */
 final class ImaginedPowerLoss {
 
-    /** A check recovers the logs of all servers, so most commits of nothing but commands are not checked. */
+    /** A check recovers the logs of all servers, so commits of ordinary commands are only sampled. */
     private static final int COMMITS_PER_CHECK = 64;
 
     /** What is known about the latest term of a leader. */
@@ -56,7 +56,7 @@ final class ImaginedPowerLoss {
         reign.commitIndex = commitIndex;
     }
 
-    /** A majority must remember that it cannot vote for anybody else in this term. */
+    /** A majority must remember that it cannot vote for another candidate in this term. */
     private static void checkElection(Raft leader, Map<Long, Raft> restarted) {
         boolean isFinal = leader.configuration().isMajority(voter -> {
             Raft server = restarted.get(voter);

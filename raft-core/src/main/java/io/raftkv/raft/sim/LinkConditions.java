@@ -1,5 +1,7 @@
 package io.raftkv.raft.sim;
 
+import static io.raftkv.raft.core.Invariants.require;
+
 import java.time.Duration;
 
 /**
@@ -57,11 +59,5 @@ public record LinkConditions(
     /** These conditions with another bandwidth. */
     public LinkConditions withBytesPerSecond(long bytes) {
         return new LinkConditions(minDelay, maxDelay, lossPercent, duplicatePercent, bytes);
-    }
-
-    private static void require(boolean holds, String name, Object value, String requirement) {
-        if (!holds) {
-            throw new IllegalArgumentException(name + " is " + value + ", but must be " + requirement);
-        }
     }
 }

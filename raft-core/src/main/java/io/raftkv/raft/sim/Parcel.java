@@ -1,10 +1,6 @@
 package io.raftkv.raft.sim;
 
-import io.raftkv.raft.core.AppendEntries;
-import io.raftkv.raft.core.ForwardedProposals;
-import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.Transport;
 
@@ -25,16 +21,7 @@ public sealed interface Parcel {
 
         @Override
         public long bytes() {
-            long payload = switch (message) {
-                case AppendEntries append ->
-                    append.entries().stream().mapToLong(LogEntry::sizeInBytes).sum();
-                case ForwardedProposals forwarded ->
-                    forwarded.proposals().stream()
-                            .mapToLong(Proposal::sizeInBytes)
-                            .sum();
-                default -> 0;
-            };
-            return FIXED_BYTES + payload;
+            return FIXED_BYTES + message.payloadBytes();
         }
 
         @Override

@@ -11,72 +11,31 @@ import java.util.Set;
  */
 public enum PartitionKind {
     /** The first server is isolated. */
-    PARTITION_ONE("partition-one") {
-        @Override
-        Set<Link> cut(List<Long> chosen, List<Long> all) {
-            return Partitions.one(all.getFirst(), all);
-        }
-    },
+    PARTITION_ONE("partition-one"),
 
     /** The first half, which is the smaller one, and the rest cannot reach each other. */
-    PARTITION_HALF("partition-half") {
-        @Override
-        Set<Link> cut(List<Long> chosen, List<Long> all) {
-            return Partitions.half(all);
-        }
-    },
+    PARTITION_HALF("partition-half"),
 
     /** With all servers in a ring, each hears a majority around it, and no two hear the same majority. */
-    MAJORITIES_RING("majorities-ring") {
-        @Override
-        Set<Link> cut(List<Long> chosen, List<Long> all) {
-            return Partitions.majoritiesRing(all);
-        }
-    },
+    MAJORITIES_RING("majorities-ring"),
 
     /** The first server is the only one that hears both halves of the others. */
-    BRIDGE("bridge") {
-        @Override
-        Set<Link> cut(List<Long> chosen, List<Long> all) {
-            return Partitions.bridge(all.getFirst(), all);
-        }
-    },
+    BRIDGE("bridge"),
 
     /** The first server hears the others, but they do not hear it. */
-    ONE_WAY_MUTE("one-way-mute") {
-        @Override
-        Set<Link> cut(List<Long> chosen, List<Long> all) {
-            return Partitions.oneWay(all.subList(0, 1), all);
-        }
-    },
+    ONE_WAY_MUTE("one-way-mute"),
 
     /** The others hear the first server, but it does not hear them. */
-    ONE_WAY_DEAF("one-way-deaf") {
-        @Override
-        Set<Link> cut(List<Long> chosen, List<Long> all) {
-            return Partitions.oneWay(all, all.subList(0, 1));
-        }
-    },
+    ONE_WAY_DEAF("one-way-deaf"),
 
     /** Each of the chosen servers is isolated; meant for the leaders. */
-    PRIMARIES("primaries") {
-        @Override
-        Set<Link> cut(List<Long> chosen, List<Long> all) {
-            return Partitions.primaries(chosen, all);
-        }
-    };
+    PRIMARIES("primaries");
 
     private final String text;
 
     PartitionKind(String text) {
         this.text = text;
     }
-
-    /**
-     * The links to cut. {@code all} contains all servers in the order that matters, beginning with those in {@code
-     * chosen}.
-     */
-    abstract Set<Link> cut(List<Long> chosen, List<Long> all);
 
     /** The links to cut now. The servers of {@code order} come first, followed by all others. */
     public Set<Link> cut(Cluster cluster, List<Target> order) {
@@ -86,7 +45,15 @@ public enum PartitionKind {
                 .toList();
         List<Long> all = new ArrayList<>(chosen);
         cluster.ids().stream().filter(id -> !chosen.contains(id)).forEach(all::add);
-        return cut(chosen, all);
+        return switch (this) {
+            case PARTITION_ONE -> Partitions.one(all.getFirst(), all);
+            case PARTITION_HALF -> Partitions.half(all);
+            case MAJORITIES_RING -> Partitions.majoritiesRing(all);
+            case BRIDGE -> Partitions.bridge(all.getFirst(), all);
+            case ONE_WAY_MUTE -> Partitions.oneWay(all.subList(0, 1), all);
+            case ONE_WAY_DEAF -> Partitions.oneWay(all, all.subList(0, 1));
+            case PRIMARIES -> Partitions.primaries(chosen, all);
+        };
     }
 
     static boolean isKind(String text) {

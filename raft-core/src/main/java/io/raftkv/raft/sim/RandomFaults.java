@@ -146,7 +146,7 @@ public final class RandomFaults {
         return switch (random.nextInt(6)) {
             case 0 -> new Fault.TransferLeadership(0);
             case 1 -> new Fault.TransferLeadership(oneOf(servers));
-            case 2 -> new Fault.Members(MembershipChange.of(removal(oneOf(servers))));
+            case 2 -> new Fault.Members(MembershipChange.of(new Step.Remove(oneOf(servers))));
             case 3 -> replacement();
             default -> new Fault.Members(MembershipChange.of(addition(anyServer())));
         };
@@ -156,11 +156,9 @@ public final class RandomFaults {
         long out = oneOf(servers);
         long in = anyServer();
         return new Fault.Members(
-                in == out ? MembershipChange.of(removal(out)) : MembershipChange.of(addition(in), removal(out)));
-    }
-
-    private static Step removal(long server) {
-        return new Step.Remove(server);
+                in == out
+                        ? MembershipChange.of(new Step.Remove(out))
+                        : MembershipChange.of(addition(in), new Step.Remove(out)));
     }
 
     private Step addition(long server) {

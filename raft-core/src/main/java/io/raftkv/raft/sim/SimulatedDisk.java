@@ -390,10 +390,6 @@ public final class SimulatedDisk implements Disk {
         tornWrites++;
         errors++;
         file.tear(from, random.nextInt(from + 1, to), random);
-    }
-
-    /** Called after {@link #tear}, when the file has been updated. */
-    void tellOfTornWrite() {
         onTornWrite.run();
     }
 }

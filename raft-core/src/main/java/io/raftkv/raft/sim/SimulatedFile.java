@@ -5,22 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** An open file of a {@link SimulatedDisk}. */
-final class SimulatedFile implements DiskFile {
-
-    private final SimulatedDisk disk;
-    private final String path;
-    private final StoredBytes content;
-
-    SimulatedFile(SimulatedDisk disk, String path, StoredBytes content) {
-        this.disk = disk;
-        this.path = path;
-        this.content = content;
-    }
-
-    @Override
-    public String path() {
-        return path;
-    }
+record SimulatedFile(SimulatedDisk disk, String path, StoredBytes content) implements DiskFile {
 
     @Override
     public long size() {
@@ -49,13 +34,8 @@ final class SimulatedFile implements DiskFile {
         if (disk.isWithoutPower()) {
             content.failToForce();
         } else if (disk.isAboutToTear() && at - position > 1) {
-            tear(Math.toIntExact(position), at);
+            disk.tear(content, Math.toIntExact(position), at);
         }
-    }
-
-    private void tear(int from, int to) {
-        disk.tear(content, from, to);
-        disk.tellOfTornWrite();
     }
 
     /** How many bytes of disk space are missing to extend the file to {@code end}. */

@@ -27,9 +27,7 @@ final class SimulatedLink {
     /**
      * When everything sent so far has left the sender. Snapshots have their own lane, so they never delay a heartbeat.
      */
-    private long messagesGoneAt;
-
-    private long partsGoneAt;
+    private final long[] laneFreeAt = new long[2];
 
     /** A working link, which passes arriving messages to {@code arrived}. */
     SimulatedLink(Link link, Simulation simulation, Trace trace, LinkConditions conditions, Consumer<Parcel> arrived) {
@@ -71,28 +69,15 @@ final class SimulatedLink {
             carry(parcel, 0);
             return;
         }
-        long nanosToWait = Math.max(0, goneAt(parcel) - simulation.now());
+        int lane = parcel instanceof Parcel.OfSnapshot ? 1 : 0;
+        long nanosToWait = Math.max(0, laneFreeAt[lane] - simulation.now());
         if (nanosToWait > NANOS_PER_SECOND) {
             trace.lost(simulation.now(), parcel, Loss.LINK_IS_FULL);
             return;
         }
         long nanosToSend = parcel.bytes() * NANOS_PER_SECOND / conditions.bytesPerSecond();
-        occupyUntil(parcel, simulation.now() + nanosToWait + nanosToSend);
+        laneFreeAt[lane] = simulation.now() + nanosToWait + nanosToSend;
         carry(parcel, nanosToWait + nanosToSend);
-    }
-
-    private long goneAt(Parcel parcel) {
-        return switch (parcel) {
-            case Parcel.OfMessage message -> messagesGoneAt;
-            case Parcel.OfSnapshot part -> partsGoneAt;
-        };
-    }
-
-    private void occupyUntil(Parcel parcel, long time) {
-        switch (parcel) {
-            case Parcel.OfMessage message -> messagesGoneAt = time;
-            case Parcel.OfSnapshot part -> partsGoneAt = time;
-        }
     }
 
     private void carry(Parcel parcel, long nanosToSend) {

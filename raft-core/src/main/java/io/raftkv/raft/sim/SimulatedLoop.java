@@ -2,6 +2,8 @@ package io.raftkv.raft.sim;
 
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
+import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * A loop as a series of events. It runs shortly after it was woken, or when the server's clock shows the time that its
@@ -14,7 +16,13 @@ final class SimulatedLoop implements Loop {
     private final SimulatedEnvironment environment;
     private final Simulation simulation;
     private final LoopBody body;
-    private final Alarms alarms = new Alarms();
+
+    /**
+     * The times of this loop's events in the simulation, the next one first. Events cannot be cancelled, so a new one is
+     * added only if it is the earliest. Otherwise a loop that is woken often would fill the queue with its deadline.
+     */
+    private final ArrayDeque<Long> alarms = new ArrayDeque<>(List.of(NEVER));
+
     private boolean open = true;
 
     /** When the loop notices that it was woken, in virtual time. */
@@ -59,8 +67,8 @@ final class SimulatedLoop implements Loop {
     /** Schedules the next run. Must be called again when the clock has changed or the server is resumed. */
     void setAlarm() {
         long due = due();
-        if (due < alarms.next()) {
-            alarms.add(due);
+        if (due < alarms.getFirst()) {
+            alarms.addFirst(due);
             simulation.schedule(due - simulation.now(), this::ring);
         }
     }
@@ -82,7 +90,7 @@ final class SimulatedLoop implements Loop {
     }
 
     private void ring() {
-        alarms.remove();
+        alarms.removeFirst();
         if (environment.clock().nanoTime() >= deadline) {
             deadline = LoopBody.WHEN_WOKEN;
             awakeAt = Math.min(awakeAt, simulation.now());

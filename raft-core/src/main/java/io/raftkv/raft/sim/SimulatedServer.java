@@ -99,7 +99,7 @@ public final class SimulatedServer<R> {
     }
 
     /**
-     * Starts a node, which must not run already, with what the disk holds. It stays down when the disk is to blame.
+     * Starts a node, which must not run already, with what the disk holds. It stays down if the disk is faulty.
      *
      * @param onApply receives each command before the state machine applies it
      * @throws StorageException when the node refuses to start for any other reason
@@ -114,7 +114,7 @@ public final class SimulatedServer<R> {
         disk.onTornWrite(() -> endInTheMiddleOfAWrite(environment));
         long errorsBefore = disk.errors();
         try {
-            var noMeters = new CompositeMeterRegistry(); // nothing stands behind it
+            var noMeters = new CompositeMeterRegistry(); // empty, so it records nothing
             RaftNode<R> node =
                     RaftNode.start(newConfig, environment, new ObservedStateMachine<>(stateMachine, onApply), noMeters);
             running = new Running<>(environment, node);
@@ -132,7 +132,7 @@ public final class SimulatedServer<R> {
         }
     }
 
-    /** Cuts the server off from network, disk and time. Whatever it is doing has no effect any more. */
+    /** Cuts the server off from network, disk and time. The rest of its current turn has no effect. */
     private void endInTheMiddleOfAWrite(SimulatedEnvironment environment) {
         end("loses power in the middle of a write");
         environment.end();
@@ -156,8 +156,8 @@ public final class SimulatedServer<R> {
     }
 
     /**
-     * The node has stopped by itself, and rightly. The machine goes on: what could not be written to the disk can still be read, until
-     * the power fails.
+     * The node has stopped because of its disk. The machine keeps running, so data that did not reach the disk can still
+     * be read until the power fails.
      */
     private void endFor(String reason, SimulatedEnvironment environment) {
         end(reason);

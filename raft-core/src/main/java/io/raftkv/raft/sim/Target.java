@@ -1,6 +1,7 @@
 package io.raftkv.raft.sim;
 
 import java.util.List;
+import java.util.Locale;
 
 /** The servers that a fault affects, determined when the fault happens. */
 public sealed interface Target {
@@ -22,27 +23,19 @@ public sealed interface Target {
     /** Several servers with something in common. */
     enum Group implements Target {
         /** All servers that currently consider themselves the leader. */
-        LEADERS {
-            @Override
-            public List<Long> in(Cluster cluster) {
-                return cluster.leaders();
-            }
-        },
+        LEADERS,
 
         /** All servers. */
-        ALL {
-            @Override
-            public List<Long> in(Cluster cluster) {
-                return cluster.ids();
-            }
-        };
+        ALL;
+
+        @Override
+        public List<Long> in(Cluster cluster) {
+            return this == LEADERS ? cluster.leaders() : cluster.ids();
+        }
 
         @Override
         public String toString() {
-            return switch (this) {
-                case LEADERS -> "leaders";
-                case ALL -> "all";
-            };
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

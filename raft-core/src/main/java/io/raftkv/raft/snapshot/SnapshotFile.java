@@ -1,5 +1,7 @@
 package io.raftkv.raft.snapshot;
 
+import java.util.regex.Pattern;
+
 /**
  * One file of a snapshot.
  *
@@ -10,7 +12,7 @@ package io.raftkv.raft.snapshot;
  */
 public record SnapshotFile(String name, long bytes) {
 
-    private static final int MAX_NAME_LENGTH = 128;
+    private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}");
 
     /**
      * Checks both values.
@@ -18,27 +20,11 @@ public record SnapshotFile(String name, long bytes) {
      * @throws IllegalArgumentException if the name is not plain or the length is negative
      */
     public SnapshotFile {
-        if (!isPlain(name)) {
+        if (!PLAIN_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("'" + name + "' is not a valid name for a snapshot file");
         }
         if (bytes < 0) {
             throw new IllegalArgumentException("snapshot file " + name + " cannot have " + bytes + " bytes");
         }
-    }
-
-    private static boolean isPlain(String name) {
-        return !name.isEmpty()
-                && name.length() <= MAX_NAME_LENGTH
-                && name.charAt(0) != '.'
-                && name.chars().allMatch(SnapshotFile::isPlain);
-    }
-
-    private static boolean isPlain(int character) {
-        return (character >= 'a' && character <= 'z')
-                || (character >= 'A' && character <= 'Z')
-                || (character >= '0' && character <= '9')
-                || character == '.'
-                || character == '_'
-                || character == '-';
     }
 }

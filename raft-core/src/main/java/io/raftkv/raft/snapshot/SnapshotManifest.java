@@ -1,5 +1,7 @@
 package io.raftkv.raft.snapshot;
 
+import static io.raftkv.raft.core.Invariants.require;
+
 import java.util.List;
 
 /**
@@ -18,9 +20,7 @@ public record SnapshotManifest(long id, long lastIncludedIndex, List<SnapshotFil
      * @throws IllegalArgumentException if two files have the same name or the index is not positive
      */
     public SnapshotManifest {
-        if (lastIncludedIndex < 1) {
-            throw new IllegalArgumentException("lastIncludedIndex is " + lastIncludedIndex + ", but must be positive");
-        }
+        require(lastIncludedIndex >= 1, "lastIncludedIndex", lastIncludedIndex, "positive");
         if (files.stream().map(SnapshotFile::name).distinct().count() != files.size()) {
             throw new IllegalArgumentException("two files of a snapshot have the same name: " + files);
         }

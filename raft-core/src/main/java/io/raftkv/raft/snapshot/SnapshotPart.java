@@ -2,6 +2,7 @@ package io.raftkv.raft.snapshot;
 
 import io.raftkv.raft.core.InstallSnapshot;
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /**
  * The messages that transfer a snapshot. Like every message, they may be lost, duplicated, delayed and reordered. The
@@ -54,7 +55,15 @@ public sealed interface SnapshotPart {
      * @param data the bytes; never changed, and read only through {@link ByteBuffer#duplicate()}
      */
     record Chunk(long from, long to, long snapshotId, long offset, int checksum, ByteBuffer data)
-            implements SnapshotPart {}
+            implements SnapshotPart {
+
+        /** The {@code checksum} for these bytes. */
+        public static int checksumOf(ByteBuffer data) {
+            var crc = new CRC32C();
+            crc.update(data.duplicate());
+            return (int) crc.getValue();
+        }
+    }
 
     /**
      * The follower has all bytes before {@code offset}. When it has all bytes of the snapshot, they are also durable.

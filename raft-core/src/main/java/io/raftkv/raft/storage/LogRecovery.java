@@ -131,10 +131,8 @@ final class LogRecovery {
     private void readFinishedSegment(long firstIndex, long nextFirstIndex) throws IOException {
         var segment = readSegment(firstIndex, nextFirstIndex);
         if (summary.lastIndex() + 1 < nextFirstIndex) {
-            throw Segment.damage(
-                    segment.where(),
-                    segment.end(),
-                    summary.lastIndex() + 1,
+            throw damageAtEnd(
+                    segment,
                     "everything before entry " + nextFirstIndex
                             + ", where the next file begins, had been forced to disk");
         }
@@ -147,11 +145,8 @@ final class LogRecovery {
             requireReachesSnapshot(segment);
             requireOnlyTornTail(segment);
         } else if (summary.lastIndex() + 1 < truncateFrom) {
-            throw Segment.damage(
-                    segment.where(),
-                    segment.end(),
-                    summary.lastIndex() + 1,
-                    "only entries from " + truncateFrom + " on were being deleted when the server stopped");
+            throw damageAtEnd(
+                    segment, "only entries from " + truncateFrom + " on were being deleted when the server stopped");
         }
     }
 
@@ -209,10 +204,8 @@ final class LogRecovery {
      */
     private void requireReachesSnapshot(Segment segment) {
         if (summary.lastIndex() < snapshot.lastIncluded().index()) {
-            throw Segment.damage(
-                    segment.where(),
-                    segment.end(),
-                    summary.lastIndex() + 1,
+            throw damageAtEnd(
+                    segment,
                     "file " + LogStart.PATH + " proves that everything up to entry "
                             + snapshot.lastIncluded().index() + " had been forced to disk");
         }
@@ -223,10 +216,8 @@ final class LogRecovery {
         var tail = new TailScan(segment, segment.end());
         long lastIndex = summary.lastIndex();
         if (vouchedIndex > lastIndex) {
-            throw Segment.damage(
-                    segment.where(),
-                    segment.end(),
-                    lastIndex + 1,
+            throw damageAtEnd(
+                    segment,
                     "earlier entries prove that everything up to entry " + vouchedIndex + " had been forced to disk");
         }
         if (tail.isBlank()) {
@@ -240,5 +231,9 @@ final class LogRecovery {
                 segment.end(),
                 segment.allocatedTo() - segment.end(),
                 lastIndex);
+    }
+
+    private StorageException damageAtEnd(Segment segment, String evidence) {
+        return Segment.damage(segment.where(), segment.end(), summary.lastIndex() + 1, evidence);
     }
 }

@@ -17,23 +17,18 @@ final class NewFile {
     private final String path;
     private final DiskFile file;
 
-    private NewFile(Disk disk, String directory, String path, DiskFile file) {
+    /** Starts to write {@code directory/name}. Replaces the remains of an interrupted attempt. */
+    NewFile(Disk disk, String directory, String name) throws IOException {
         this.disk = disk;
         this.directory = directory;
-        this.path = path;
-        this.file = file;
-    }
-
-    /** Starts to write {@code directory/name}. Replaces the remains of an interrupted attempt. */
-    static NewFile begin(Disk disk, String directory, String name) throws IOException {
-        String path = directory.isEmpty() ? name : directory + "/" + name;
+        path = directory.isEmpty() ? name : directory + "/" + name;
         disk.delete(path + TEMPORARY_SUFFIX);
-        return new NewFile(disk, directory, path, disk.create(path + TEMPORARY_SUFFIX));
+        file = disk.create(path + TEMPORARY_SUFFIX);
     }
 
     /** Creates or replaces {@code directory/name} with this content; durable on return. */
     static void write(Disk disk, String directory, String name, ByteBuffer... content) throws IOException {
-        var newFile = begin(disk, directory, name);
+        var newFile = new NewFile(disk, directory, name);
         try (var file = newFile.file) {
             file.write(content, 0);
             newFile.publish();

@@ -141,7 +141,7 @@ public final class NioDisk implements Disk {
         var file = directory.toFile();
         long usable = file.getUsableSpace();
         if (usable == 0 && file.getTotalSpace() == 0) {
-            throw new IOException("its file system does not tell");
+            throw new IOException("its file system does not report it");
         }
         return usable;
     }
@@ -192,7 +192,7 @@ public final class NioDisk implements Disk {
         return resolved;
     }
 
-    /** Creates a directory that other users cannot read, where the file system has rights for users. */
+    /** Creates a directory that other users cannot read, if the file system has POSIX permissions. */
     private static void createForOwner(Path directory) throws IOException {
         if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             Files.createDirectory(

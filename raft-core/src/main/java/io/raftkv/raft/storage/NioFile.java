@@ -5,19 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /** A file of {@link NioDisk}. */
-final class NioFile implements DiskFile {
-    private final String path;
-    private final FileChannel channel;
-
-    NioFile(String path, FileChannel channel) {
-        this.path = path;
-        this.channel = channel;
-    }
-
-    @Override
-    public String path() {
-        return path;
-    }
+record NioFile(String path, FileChannel channel) implements DiskFile {
 
     @Override
     public long size() throws IOException {

@@ -50,19 +50,14 @@ public final class Participants {
         return new Participants(file, identity, Set.copyOf(ids));
     }
 
-    /** Whether this server has taken part in the cluster. */
+    /** Whether {@code server} has taken part in the cluster. */
     public boolean contains(long server) {
         return ids.contains(server);
     }
 
     /** Whether any server on the list is neither this one nor among {@code members}. */
     public boolean includesOthersThan(Collection<Long> members) {
-        for (long id : ids) {
-            if (id != identity.serverId() && !members.contains(id)) {
-                return true;
-            }
-        }
-        return false;
+        return ids.stream().anyMatch(id -> id != identity.serverId() && !members.contains(id));
     }
 
     /** Adds a server; durable on return. */
@@ -76,7 +71,7 @@ public final class Participants {
 
     /**
      * Forgets the servers that are neither this one nor among {@code members}. A former member may be added again
-     * without its data, because the cluster has stopped to rely on it.
+     * without its data, because the cluster no longer relies on it.
      */
     public void retain(Collection<Long> members) {
         var fewer = new TreeSet<>(ids);

@@ -31,20 +31,21 @@ public final class RaftStorage implements AutoCloseable {
     private @Nullable Throwable failure;
     private volatile LogSize logSize;
 
-    private RaftStorage(
-            Disk disk,
-            AutoCloseable lock,
-            VoteFile vote,
-            SegmentedLog log,
-            FreeSpace freeSpace,
-            Participants participants) {
+    private RaftStorage(Disk disk, AutoCloseable lock, Identity identity, StorageOptions options) throws IOException {
         this.disk = disk;
         this.lock = lock;
-        this.vote = vote;
-        this.log = log;
-        this.freeSpace = freeSpace;
-        this.participants = participants;
-        this.logSize = log.size();
+        DataDirectory.prepare(disk, identity);
+        freeSpace = new FreeSpace(disk, options);
+        vote = VoteFile.open(disk, identity);
+        try {
+            log = new SegmentedLog(disk, identity, options, freeSpace);
+            requireVoteIsNotOlder(disk, vote, log);
+            participants = Participants.open(disk, identity, vote.votedFor() != 0 || !isEmpty(log.summary()));
+            logSize = log.size();
+        } catch (IOException | RuntimeException | Error e) {
+            vote.close();
+            throw e;
+        }
     }
 
     /**
@@ -58,7 +59,7 @@ public final class RaftStorage implements AutoCloseable {
         try {
             var lock = disk.lock();
             try {
-                return openLocked(disk, lock, identity, options);
+                return new RaftStorage(disk, lock, identity, options);
             } catch (IOException | RuntimeException | Error e) {
                 release(lock);
                 throw e;
@@ -244,23 +245,6 @@ public final class RaftStorage implements AutoCloseable {
                                 + ". Repair the disk or free some space, then restart this server, which will check its data",
                         cause);
         };
-    }
-
-    private static RaftStorage openLocked(Disk disk, AutoCloseable lock, Identity identity, StorageOptions options)
-            throws IOException {
-        DataDirectory.prepare(disk, identity);
-        var vote = VoteFile.open(disk, identity);
-        try {
-            var freeSpace = new FreeSpace(disk, options);
-            var log = SegmentedLog.open(disk, identity, options, freeSpace);
-            requireVoteIsNotOlder(disk, vote, log);
-            var participants =
-                    Participants.open(disk, identity, vote.votedFor() != 0 || !isEmpty(log.summary()));
-            return new RaftStorage(disk, lock, vote, log, freeSpace, participants);
-        } catch (IOException | RuntimeException | Error e) {
-            vote.close();
-            throw e;
-        }
     }
 
     /** Whether the log has never had an entry. A log that begins after entry 1 is that of a restored backup. */

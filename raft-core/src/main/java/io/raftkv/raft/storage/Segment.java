@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * One file of the log: a header followed by frames. The file is named after the index of its first entry. Frames that
  * are written together begin at a new {@link Sector}, so writing them cannot damage data that was forced before.
  *
  * <p>With small batches, the file grows in steps: zeros are written together with the frames. Most appends then change
- * neither the length nor the blocks of the file, so a force writes only the data. For a large batch this would not pay,
+ * neither the length nor the blocks of the file, so a force writes only the data. For a large batch this would not pay off,
  * because half of the written bytes would be zeros.
  */
 final class Segment implements AutoCloseable {
@@ -20,6 +21,7 @@ final class Segment implements AutoCloseable {
     private static final FileFormat FORMAT = new FileFormat(0x7261_6674_6b76_2d6cL, 2); // "raftkv-l"
     private static final String SUFFIX = ".log";
     private static final int NAME_DIGITS = 20;
+    private static final Pattern NAME = Pattern.compile("0[0-9]{19}\\.log");
     private static final long LARGE_BATCH_BYTES = 32 << 10;
     private static final int COPY_CHUNK_BYTES = 1 << 20;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10).asReadOnlyBuffer();
@@ -70,7 +72,7 @@ final class Segment implements AutoCloseable {
      * durable.
      */
     static Segment create(Disk disk, Identity identity, long firstIndex, Content content) throws IOException {
-        var newFile = NewFile.begin(disk, DIRECTORY, nameOf(firstIndex));
+        var newFile = new NewFile(disk, DIRECTORY, nameOf(firstIndex));
         try {
             var header = CheckedBlock.of(FORMAT, HEADER_BYTES, identity.clusterId(), identity.serverId(), firstIndex);
             var zeros = ZEROS.slice(0, Sector.BYTES - HEADER_BYTES);
@@ -117,7 +119,7 @@ final class Segment implements AutoCloseable {
     /** The first indexes of all existing segments, ascending. */
     static List<Long> list(Disk disk) throws IOException {
         return disk.list(DIRECTORY).stream()
-                .filter(Segment::isName)
+                .filter(NAME.asMatchPredicate())
                 .map(name -> Long.parseLong(name, 0, NAME_DIGITS, 10))
                 .toList();
     }
@@ -336,12 +338,5 @@ final class Segment implements AutoCloseable {
     private static String nameOf(long firstIndex) {
         String digits = Long.toString(firstIndex);
         return "0".repeat(NAME_DIGITS - digits.length()) + digits + SUFFIX;
-    }
-
-    private static boolean isName(String name) {
-        return name.length() == NAME_DIGITS + SUFFIX.length()
-                && name.endsWith(SUFFIX)
-                && name.startsWith("0")
-                && name.chars().limit(NAME_DIGITS).allMatch(c -> c >= '0' && c <= '9');
     }
 }

@@ -37,7 +37,12 @@ final class SegmentedLog implements AutoCloseable {
      */
     private long writtenBytes;
 
-    private SegmentedLog(Disk disk, Identity identity, StorageOptions options, FreeSpace freeSpace) throws IOException {
+    /**
+     * Opens and recovers the log. On return, everything that was found is durable.
+     *
+     * @param freeSpace is informed of the log's growth
+     */
+    SegmentedLog(Disk disk, Identity identity, StorageOptions options, FreeSpace freeSpace) throws IOException {
         this.disk = disk;
         this.identity = identity;
         this.options = options;
@@ -51,16 +56,6 @@ final class SegmentedLog implements AutoCloseable {
     static void create(Disk disk, Identity identity) throws IOException {
         disk.createDirectory(Segment.DIRECTORY);
         Segment.create(disk, identity, 1).close();
-    }
-
-    /**
-     * Opens and recovers the log. On return, everything that was found is durable.
-     *
-     * @param freeSpace is informed of the log's growth
-     */
-    static SegmentedLog open(Disk disk, Identity identity, StorageOptions options, FreeSpace freeSpace)
-            throws IOException {
-        return new SegmentedLog(disk, identity, options, freeSpace);
     }
 
     /** A description of the log, including entries that are not written yet. */

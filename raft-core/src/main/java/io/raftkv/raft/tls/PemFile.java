@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
  */
 public record PemFile(String setting, Path path) {
 
-    /** The labels of certificates, with that of old versions of OpenSSL. */
+    /** The labels of certificates, including the one that old versions of OpenSSL write. */
     private static final String CERTIFICATE = "(?:X509 )?CERTIFICATE";
 
     private static final String REVOCATION_LIST = "X509 CRL";
@@ -160,7 +160,7 @@ public record PemFile(String setting, Path path) {
         }
     }
 
-    /** Reads a key, which does not tell its type in a way that Java understands. */
+    /** Reads a key of one type. Java cannot detect the type, so each is tried in turn. */
     @FunctionalInterface
     private interface KeyReader<K extends Key> {
         K read(KeyFactory factory) throws InvalidKeySpecException;

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was made of TLS files, and is made again when they have changed. If the new files cannot be used, this is
+ * A value that is built from TLS files, and rebuilt when they change. If the new files cannot be used, this is
  * logged, and the old value stays in use. A valid certificate also stays in use if the new one has expired or is not
  * valid yet. Checks the files before each use; compared with a TLS handshake, this is cheap. Thread-safe.
  *

@@ -14,7 +14,7 @@ public final class RenewedSslContext extends SslContext {
     private final Supplier<SslContext> current;
 
     /**
-     * Creates a context that stands for others.
+     * Creates a context that delegates to the current one.
      *
      * @param current supplies contexts of one kind, for clients or for servers
      */

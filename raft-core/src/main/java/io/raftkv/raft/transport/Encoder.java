@@ -12,7 +12,7 @@ interface Encoder<T> {
     /** Size of a message without its payloads, as counted for limits, in bytes. */
     int FIXED_BYTES = 128;
 
-    /** An estimate of the envelope's size in bytes, rather too high than too low. */
+    /** An estimate of the envelope's size in bytes, which errs on the high side. */
     long sizeOf(T content);
 
     /** The envelope, with its addresses. */

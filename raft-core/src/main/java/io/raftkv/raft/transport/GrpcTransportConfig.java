@@ -1,10 +1,13 @@
 package io.raftkv.raft.transport;
 
+import static io.raftkv.raft.core.Invariants.require;
+
 import io.grpc.BindableService;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The configuration of a {@link GrpcTransport}.
@@ -104,70 +107,28 @@ public record GrpcTransportConfig(
 
     /** This configuration with other size limits, except the one for queued snapshot messages. */
     public GrpcTransportConfig withLimits(int newMaxMessageBytes, long newMaxQueuedBytesPerPeer) {
-        return new GrpcTransportConfig(
-                clusterId,
-                groupId,
-                self,
-                listenAddresses,
-                peers,
-                newMaxMessageBytes,
-                newMaxQueuedBytesPerPeer,
-                maxQueuedSnapshotBytesPerPeer,
-                minBackoff,
-                maxBackoff,
-                security,
-                services);
+        return with(draft -> {
+            draft.maxMessageBytes = newMaxMessageBytes;
+            draft.maxQueuedBytesPerPeer = newMaxQueuedBytesPerPeer;
+        });
     }
 
     /** This configuration with other delays between attempts to connect. */
     public GrpcTransportConfig withBackoff(Duration newMinBackoff, Duration newMaxBackoff) {
-        return new GrpcTransportConfig(
-                clusterId,
-                groupId,
-                self,
-                listenAddresses,
-                peers,
-                maxMessageBytes,
-                maxQueuedBytesPerPeer,
-                maxQueuedSnapshotBytesPerPeer,
-                newMinBackoff,
-                newMaxBackoff,
-                security,
-                services);
+        return with(draft -> {
+            draft.minBackoff = newMinBackoff;
+            draft.maxBackoff = newMaxBackoff;
+        });
     }
 
     /** This configuration with another way to secure connections. */
     public GrpcTransportConfig withSecurity(PeerSecurity newSecurity) {
-        return new GrpcTransportConfig(
-                clusterId,
-                groupId,
-                self,
-                listenAddresses,
-                peers,
-                maxMessageBytes,
-                maxQueuedBytesPerPeer,
-                maxQueuedSnapshotBytesPerPeer,
-                minBackoff,
-                maxBackoff,
-                newSecurity,
-                services);
+        return with(draft -> draft.security = newSecurity);
     }
 
     /** This configuration with other services beside the transport. */
     public GrpcTransportConfig withServices(List<BindableService> newServices) {
-        return new GrpcTransportConfig(
-                clusterId,
-                groupId,
-                self,
-                listenAddresses,
-                peers,
-                maxMessageBytes,
-                maxQueuedBytesPerPeer,
-                maxQueuedSnapshotBytesPerPeer,
-                minBackoff,
-                maxBackoff,
-                security,
-                newServices);
+        return with(draft -> draft.services = newServices);
     }
 
     /** How many bytes may wait for one peer on this lane. */
@@ -183,9 +144,31 @@ public record GrpcTransportConfig(
         return Long.toHexString(id);
     }
 
-    private static void require(boolean holds, String field, Object value, String requirement) {
-        if (!holds) {
-            throw new IllegalArgumentException(field + " is " + value + ", but must be " + requirement);
-        }
+    /** The settings that a {@code with} method can change. */
+    private final class Draft {
+        int maxMessageBytes = maxMessageBytes();
+        long maxQueuedBytesPerPeer = maxQueuedBytesPerPeer();
+        Duration minBackoff = minBackoff();
+        Duration maxBackoff = maxBackoff();
+        PeerSecurity security = security();
+        List<BindableService> services = services();
+    }
+
+    private GrpcTransportConfig with(Consumer<Draft> change) {
+        var draft = new Draft();
+        change.accept(draft);
+        return new GrpcTransportConfig(
+                clusterId,
+                groupId,
+                self,
+                listenAddresses,
+                peers,
+                draft.maxMessageBytes,
+                draft.maxQueuedBytesPerPeer,
+                maxQueuedSnapshotBytesPerPeer,
+                draft.minBackoff,
+                draft.maxBackoff,
+                draft.security,
+                draft.services);
     }
 }

@@ -7,7 +7,7 @@ import io.raftkv.raft.transport.proto.RaftProto;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether the sender of a new stream uses the same protocol and means this server. */
-final class Handshake {
+record Handshake(GrpcTransportConfig config) {
 
     /**
      * Why a stream is refused.
@@ -22,12 +22,6 @@ final class Handshake {
         Refusal(String reason, String here, String there) {
             this(Status.Code.FAILED_PRECONDITION, reason, here, there);
         }
-    }
-
-    private final GrpcTransportConfig config;
-
-    Handshake(GrpcTransportConfig config) {
-        this.config = config;
     }
 
     /**

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.raftkv.raft.transport.MalformedMessageException.Kind;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -77,18 +78,15 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     }
 
     private void pass(byte[] message) {
-        var counted = requireNonNull(meters);
-        counted.received(message.length);
+        requireNonNull(meters).received(message.length);
         try {
             owner.receive(peer, lane, MessageDecoder.parse(message));
         } catch (MalformedMessageException e) {
-            malformed(counted, e);
+            malformed(e.kind(), e.getMessage());
         } catch (RuntimeException fault) {
             // If this exception reached gRPC, it would end the stream, and the peer would send the same message again
             // on the next one.
-            malformed(
-                    counted,
-                    new MalformedMessageException(MalformedMessageException.Kind.IMPOSSIBLE, fault.toString()));
+            malformed(Kind.IMPOSSIBLE, fault.toString());
         }
     }
 
@@ -132,17 +130,13 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         if (meters == null) {
             owner.admit(this, RaftProto.Envelope.getDefaultInstance());
         } else {
-            malformed(
-                    meters,
-                    new MalformedMessageException(
-                            MalformedMessageException.Kind.OVERSIZED,
-                            reason + "; check that all servers have the same maxMessageBytes"));
+            malformed(Kind.OVERSIZED, reason + "; check that all servers have the same maxMessageBytes");
         }
     }
 
-    private void malformed(PeerMeters counted, MalformedMessageException problem) {
-        counted.malformed(problem.kind());
-        owner.malformed(peer, lane, problem);
+    private void malformed(Kind kind, @Nullable String reason) {
+        requireNonNull(meters).malformed(kind);
+        owner.malformed(peer, lane, kind, reason);
     }
 
     private void greet(byte[] message) {

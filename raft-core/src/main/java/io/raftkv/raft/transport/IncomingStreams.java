@@ -85,6 +85,10 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
             return null;
         }
         var lanes = peers.hear(peer, first.getHello().getAddress());
+        if (peers.isClosed()) {
+            stream.end(shuttingDown());
+            return null;
+        }
         if (lanes == null) {
             refuse(stream, handshake.unknownPeer(Addresses.print(remote), Addresses.print(local), peer), remote);
             return null;
@@ -97,9 +101,9 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
                     + Addresses.print(remote) + "; if it was not restarted, it is running twice"));
         }
         if (peers.find(peer) == null) {
-            // The peer was removed after the check, and only this method knows the stream.
+            // The lanes were closed after the check, and only this method knows the stream.
             streams.remove(key, stream);
-            stream.end(noMember(peer));
+            stream.end(peers.isClosed() ? shuttingDown() : noMember(peer));
             return null;
         }
         return new Admission(lane, lanes.meters(lane));
@@ -147,15 +151,15 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
     }
 
     /** Records an invalid message from a peer. */
-    void malformed(long peer, Lane lane, MalformedMessageException problem) {
-        if (context.logLimiter().isNews(List.of(peer, lane, problem.kind()))) {
+    void malformed(long peer, Lane lane, MalformedMessageException.Kind kind, @Nullable String reason) {
+        if (context.logLimiter().isNews(List.of(peer, lane, kind))) {
             log.warn(
                     "dropped an invalid message; more of this kind will be dropped without a log message"
                             + " peer={} lane={} kind={} reason=\"{}\"",
                     hex(peer),
                     lane,
-                    problem.kind(),
-                    Addresses.oneLine(problem.getMessage()));
+                    kind,
+                    Addresses.oneLine(reason));
         }
     }
 
@@ -184,8 +188,11 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
 
     /** Ends all streams, so that peers learn at once that this server stops, and why. */
     void close() {
-        var reason = Status.UNAVAILABLE.withDescription("server " + hex(config.self()) + SHUTTING_DOWN);
-        streams.values().forEach(stream -> stream.end(reason));
+        streams.values().forEach(stream -> stream.end(shuttingDown()));
+    }
+
+    private Status shuttingDown() {
+        return Status.UNAVAILABLE.withDescription("server " + hex(config.self()) + SHUTTING_DOWN);
     }
 
     /** A connection failed because the two sides could not agree on TLS. */

@@ -23,19 +23,10 @@ final class LinkLog {
     private final BooleanSupplier failureIsNews;
     private String knownTrouble = "";
 
-    private LinkLog(long peer, Lane lane, BooleanSupplier failureIsNews) {
+    LinkLog(long peer, Lane lane, BooleanSupplier failureIsNews) {
         this.peer = peer;
         this.lane = lane;
         this.failureIsNews = failureIsNews;
-    }
-
-    static LinkLog ofConsensus(long peer) {
-        return new LinkLog(peer, Lane.CONSENSUS, () -> true);
-    }
-
-    /** @param consensusWorks whether the consensus lane to the same peer is connected */
-    static LinkLog ofSnapshots(long peer, BooleanSupplier consensusWorks) {
-        return new LinkLog(peer, Lane.SNAPSHOT, consensusWorks);
     }
 
     /** The peer accepts messages. */

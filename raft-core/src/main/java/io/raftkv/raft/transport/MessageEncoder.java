@@ -24,13 +24,7 @@ import io.raftkv.raft.transport.proto.RaftProto;
 import java.nio.ByteBuffer;
 
 /** Converts the algorithm's messages to envelopes. */
-final class MessageEncoder implements Encoder<Message> {
-
-    private final Envelopes envelopes;
-
-    MessageEncoder(Envelopes envelopes) {
-        this.envelopes = envelopes;
-    }
+record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
 
     @Override
     public RaftProto.Envelope encode(Message message) {
@@ -84,25 +78,17 @@ final class MessageEncoder implements Encoder<Message> {
      * {@inheritDoc}
      *
      * <p>Also checks that the entries have consecutive indexes. On the wire, entries have no index, so a gap would give
-     * them wrong indexes at the peer. This method runs on the sender's thread, which is thus the one that fails.
+     * them wrong indexes at the peer. This method runs on the sender's thread, so the sender gets the exception.
      */
     @Override
     public long sizeOf(Message message) {
         return switch (message) {
             case AppendEntries m -> FIXED_BYTES + sizeOfEntries(m);
-            case ForwardedProposals m -> FIXED_BYTES + sizeOfProposals(m);
             case ProposalsRefused m ->
                 FIXED_BYTES + (long) Long.BYTES * m.numbers().size();
-            case RequestVote ignored -> FIXED_BYTES;
-            case RequestVoteResponse ignored -> FIXED_BYTES;
-            case PreVote ignored -> FIXED_BYTES;
-            case PreVoteResponse ignored -> FIXED_BYTES;
-            case AppendEntriesResponse ignored -> FIXED_BYTES;
-            case ForwardedRead ignored -> FIXED_BYTES;
-            case ForwardedReadResponse ignored -> FIXED_BYTES;
             case ForwardedChange m -> FIXED_BYTES + MembershipCodec.sizeOf(m.change());
-            case TimeoutNow ignored -> FIXED_BYTES;
             case InstallSnapshot m -> throw onlyWithItsSnapshot(m);
+            default -> FIXED_BYTES + message.payloadBytes();
         };
     }
 
@@ -112,7 +98,6 @@ final class MessageEncoder implements Encoder<Message> {
     }
 
     private static long sizeOfEntries(AppendEntries message) {
-        long size = 0;
         long index = message.prevLog().index();
         for (LogEntry entry : message.entries()) {
             index++;
@@ -122,17 +107,8 @@ final class MessageEncoder implements Encoder<Message> {
                         () -> "entries of AppendEntries have a gap at " + entry.position() + " after "
                                 + message.prevLog());
             }
-            size += entry.sizeInBytes();
         }
-        return size;
-    }
-
-    private static long sizeOfProposals(ForwardedProposals message) {
-        long size = 0;
-        for (Proposal proposal : message.proposals()) {
-            size += LogEntry.OVERHEAD_BYTES + proposal.payload().remaining();
-        }
-        return size;
+        return message.payloadBytes();
     }
 
     private static RaftProto.AppendEntries appendEntries(AppendEntries message) {

@@ -14,11 +14,9 @@ import java.util.stream.Stream;
  */
 final class PeerLanes {
 
-    /** How many addresses of a peer are tried in turn. A peer that keeps moving is named anew by then. */
+    /** How many addresses of a peer are tried in turn. A new address in the configuration replaces them all. */
     private static final int MAX_ADDRESSES = 16;
 
-    private final PeerMeters consensusMeters;
-    private final PeerMeters snapshotMeters;
     private final PeerLink<Message> consensus;
     private final PeerLink<SnapshotPart> snapshots;
     private List<InetSocketAddress> addresses;
@@ -29,26 +27,9 @@ final class PeerLanes {
         var envelopes = context.envelopes();
         // Both lanes share one thread, and the next peer's lanes use the next one, so the messages are spread evenly.
         var loop = context.loops().next();
-        consensusMeters = new PeerMeters(context.registry(), peer, Lane.CONSENSUS);
-        snapshotMeters = new PeerMeters(context.registry(), peer, Lane.SNAPSHOT);
-        consensus = new PeerLink<>(
-                peer,
-                Lane.CONSENSUS,
-                new MessageEncoder(envelopes),
-                consensusMeters,
-                LinkLog.ofConsensus(peer),
-                loop,
-                ownAddress,
-                context);
-        snapshots = new PeerLink<>(
-                peer,
-                Lane.SNAPSHOT,
-                new SnapshotPartEncoder(envelopes),
-                snapshotMeters,
-                LinkLog.ofSnapshots(peer, consensus::isConnected),
-                loop,
-                ownAddress,
-                context);
+        var route = new PeerLink.Route(peer, loop, ownAddress, context);
+        consensus = new PeerLink<>(route, Lane.CONSENSUS, new MessageEncoder(envelopes), () -> true);
+        snapshots = new PeerLink<>(route, Lane.SNAPSHOT, new SnapshotPartEncoder(envelopes), consensus::isConnected);
     }
 
     /** Connects to the peer, or to its new address; see {@link PeerLink#connectTo}. */
@@ -57,7 +38,7 @@ final class PeerLanes {
         snapshots.connectTo(addresses);
     }
 
-    /** Says a new Hello. A new server sends no snapshots yet, so no message is lost while that lane connects again. */
+    /** Sends a new Hello. A new server sends no snapshots yet, so no message is lost while that lane connects again. */
     void introduceAgain() {
         snapshots.connectTo(addresses);
     }
@@ -108,8 +89,8 @@ final class PeerLanes {
     /** The meters of a lane, for both directions. */
     PeerMeters meters(Lane lane) {
         return switch (lane) {
-            case CONSENSUS -> consensusMeters;
-            case SNAPSHOT -> snapshotMeters;
+            case CONSENSUS -> consensus.meters();
+            case SNAPSHOT -> snapshots.meters();
         };
     }
 
@@ -120,8 +101,7 @@ final class PeerLanes {
 
     /** Ends all streams to the peer and removes its meters. */
     List<Future<?>> close() {
-        consensusMeters.close();
-        snapshotMeters.close();
+
         return List.of(consensus.close(), snapshots.close());
     }
 }

@@ -11,9 +11,11 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +48,30 @@ final class PeerLink<T> implements OutgoingStream.Owner {
     /** How long a replaced stream stays open for messages that are still on their way. */
     private static final long REPLACED_STREAM_MILLIS = 1_000;
 
+    /**
+     * What the lanes to one peer share.
+     *
+     * @param ownAddress where a peer that does not know this server should answer; empty if it should not
+     */
+    record Route(long peer, EventLoop loop, Supplier<String> ownAddress, TransportContext context) {}
+
+    /** The progress towards a new stream. An older stream may carry the messages meanwhile. */
+    private sealed interface State {}
+
+    /** No new stream is needed, or no address is known. */
+    private record Idle() implements State {}
+
+    /** The next attempt is scheduled. */
+    private record Waiting(Future<?> retry) implements State {}
+
+    /** The peer's name is being looked up. */
+    private record LookingUp(CompletionStage<?> lookup) implements State {}
+
+    /** A stream waits for the peer's Welcome. */
+    private record Opening(OutgoingStream attempt, InetSocketAddress address) implements State {}
+
+    private record Closed() implements State {}
+
     private final long peer;
     private final Lane lane;
     private final Encoder<T> encoder;
@@ -69,43 +95,23 @@ final class PeerLink<T> implements OutgoingStream.Owner {
     private String streamAddress = "";
     private long connectedSince;
 
-    /** A stream that has not been welcomed yet. */
-    private @Nullable OutgoingStream attempt;
-
+    private State state = new Idle();
     private String attemptAddress = "";
     private int attempts;
     /** The remaining addresses of the name for the current attempt. */
     private final Deque<InetSocketAddress> untried = new ArrayDeque<>();
 
-    private @Nullable InetSocketAddress lastTried;
     private @Nullable InetSocketAddress lastReached;
-    /** The scheduled next attempt. */
-    private @Nullable Future<?> retry;
-    /** Whether an attempt is in progress or scheduled. */
-    private boolean connecting;
-    /** Changes when the current attempt must be abandoned. */
-    private int course;
-
-    private boolean closed;
-
-    /** @param ownAddress where a peer that does not know this server should answer; empty if it should not */
-    PeerLink(
-            long peer,
-            Lane lane,
-            Encoder<T> encoder,
-            PeerMeters meters,
-            LinkLog linkLog,
-            EventLoop loop,
-            Supplier<String> ownAddress,
-            TransportContext context) {
-        this.peer = peer;
+    /** @param failureIsNews whether a failed attempt should be logged */
+    PeerLink(Route route, Lane lane, Encoder<T> encoder, BooleanSupplier failureIsNews) {
+        this.peer = route.peer();
         this.lane = lane;
         this.encoder = encoder;
-        this.meters = meters;
-        this.linkLog = linkLog;
-        this.loop = loop;
-        this.ownAddress = ownAddress;
-        this.context = context;
+        this.loop = route.loop();
+        this.ownAddress = route.ownAddress();
+        this.context = route.context();
+        meters = new PeerMeters(context.registry(), peer, lane);
+        linkLog = new LinkLog(peer, lane, failureIsNews);
         var config = context.config();
         queue = new SendQueue<>(config.maxQueuedBytes(lane), encoder::sizeOf);
         backoff = new Backoff(config.minBackoff(), config.maxBackoff());
@@ -119,7 +125,7 @@ final class PeerLink<T> implements OutgoingStream.Owner {
      */
     void connectTo(List<InetSocketAddress> newAddresses) {
         loop.execute(() -> {
-            if (closed) {
+            if (state instanceof Closed) {
                 return;
             }
             cancelAttempt();
@@ -137,6 +143,10 @@ final class PeerLink<T> implements OutgoingStream.Owner {
     /** Whether the peer accepts messages. Any thread may call it. */
     boolean isConnected() {
         return connected;
+    }
+
+    PeerMeters meters() {
+        return meters;
     }
 
     /** Sends a message or drops it. Any thread may call it. */
@@ -162,19 +172,20 @@ final class PeerLink<T> implements OutgoingStream.Owner {
     void peerIsUp() {
         loop.execute(() -> {
             backoff.reset();
-            if (retry != null) {
-                retry.cancel(false);
+            if (state instanceof Waiting) {
+                cancelAttempt();
                 connect();
             }
         });
     }
 
-    /** Ends the stream and stops connecting. Any thread may call it. */
+    /** Ends the stream, stops connecting and removes the meters. Any thread may call it. */
     Future<?> close() {
+        meters.close();
         return loop.submit(() -> {
-            closed = true;
             connected = false;
             cancelAttempt();
+            state = new Closed();
             if (stream != null) {
                 stream.close();
                 stream = null;
@@ -183,31 +194,29 @@ final class PeerLink<T> implements OutgoingStream.Owner {
     }
 
     private void connect() {
-        retry = null;
-        connecting = true;
         var next = addresses.get(attempts++ % addresses.size());
         attemptAddress = Addresses.print(next);
-        int begun = course;
+        untried.clear();
         tryStep(() -> {
-            var unused = context.hosts()
-                    .find(next)
-                    .whenCompleteAsync(
-                            (found, failure) -> {
-                                if (begun != course) {
-                                    return;
-                                }
-                                if (failure != null) {
-                                    failed(Status.UNAVAILABLE.withCause(failure));
-                                } else {
-                                    untried.addAll(found);
-                                    if (lastReached != null && untried.remove(lastReached)) {
-                                        untried.addFirst(lastReached);
-                                    }
-                                    tryStep(this::open);
-                                }
-                            },
-                            loop);
+            var lookup = context.hosts().find(next);
+            state = new LookingUp(lookup);
+            var unused = lookup.whenCompleteAsync((found, failure) -> lookedUp(lookup, found, failure), loop);
         });
+    }
+
+    private void lookedUp(CompletionStage<?> lookup, List<InetSocketAddress> found, @Nullable Throwable failure) {
+        if (!state.equals(new LookingUp(lookup))) {
+            return; // the attempt was cancelled
+        }
+        if (failure != null) {
+            failed(Status.UNAVAILABLE.withCause(failure));
+            return;
+        }
+        untried.addAll(found);
+        if (lastReached != null && untried.remove(lastReached)) {
+            untried.addFirst(lastReached);
+        }
+        tryStep(this::open);
     }
 
     /** Runs a step of an attempt. If the step throws, the attempt fails. */
@@ -215,17 +224,15 @@ final class PeerLink<T> implements OutgoingStream.Owner {
         try {
             step.run();
         } catch (RuntimeException | Error fault) {
-            if (attempt != null) {
-                attempt.close();
-                attempt = null;
-            }
+            cancelAttempt();
             failed(Status.INTERNAL.withCause(fault));
         }
     }
 
     private void open() {
-        lastTried = untried.remove();
-        attempt = new OutgoingStream(lastTried, attemptAddress, loop, context, this);
+        var address = untried.remove();
+        var attempt = new OutgoingStream(address, attemptAddress, loop, context, this);
+        state = new Opening(attempt, address);
         var hello = context
                 .envelopes()
                 .hello(context.config().self(), peer, SendMethod.PROTOCOL_VERSION, lane, ownAddress.get())
@@ -235,17 +242,12 @@ final class PeerLink<T> implements OutgoingStream.Owner {
     }
 
     private void cancelAttempt() {
-        course++;
-        connecting = false;
-        untried.clear();
-        if (retry != null) {
-            retry.cancel(false);
-            retry = null;
+        if (state instanceof Waiting waiting) {
+            waiting.retry().cancel(false);
+        } else if (state instanceof Opening opening) {
+            opening.attempt().close();
         }
-        if (attempt != null) {
-            attempt.close();
-            attempt = null;
-        }
+        state = new Idle();
     }
 
     @Override
@@ -254,10 +256,8 @@ final class PeerLink<T> implements OutgoingStream.Owner {
         if (replaced != null) {
             var unused = loop.schedule(replaced::close, REPLACED_STREAM_MILLIS, TimeUnit.MILLISECONDS);
         }
-        attempt = null;
-        connecting = false;
-        untried.clear();
-        lastReached = lastTried;
+        lastReached = ((Opening) state).address();
+        state = new Idle();
         stream = welcomed;
         streamAddress = attemptAddress;
         connected = true;
@@ -277,8 +277,8 @@ final class PeerLink<T> implements OutgoingStream.Owner {
 
     @Override
     public void onEnd(OutgoingStream ended, Status reason) {
-        if (ended == attempt) {
-            attempt = null;
+        if (state instanceof Opening opening && ended == opening.attempt()) {
+            state = new Idle();
             failed(reason);
         } else if (ended == stream) {
             lost(reason);
@@ -290,14 +290,14 @@ final class PeerLink<T> implements OutgoingStream.Owner {
         connected = false;
         dropQueued();
         // The peer ends this stream when it has accepted the one that replaces it.
-        if (attempt == null || reason.getCode() != Status.Code.ABORTED) {
+        if (!(state instanceof Opening) || reason.getCode() != Status.Code.ABORTED) {
             linkLog.lost(streamAddress, reason);
         }
         // If a peer accepts a stream and ends it at once, the delay must keep growing.
         if (System.nanoTime() - connectedSince > context.config().maxBackoff().toNanos()) {
             backoff.reset();
         }
-        if (!connecting && !addresses.isEmpty()) {
+        if (state instanceof Idle && !addresses.isEmpty()) {
             connectLater();
         }
     }
@@ -316,8 +316,7 @@ final class PeerLink<T> implements OutgoingStream.Owner {
     }
 
     private void connectLater() {
-        connecting = true;
-        retry = loop.schedule(this::connect, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS);
+        state = new Waiting(loop.schedule(this::connect, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS));
     }
 
     private void drain() {

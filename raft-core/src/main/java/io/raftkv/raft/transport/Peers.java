@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,12 +49,14 @@ final class Peers {
     }
 
     private final TransportContext context;
-    private final OwnAddress ownAddress;
     private final ConcurrentMap<Long, PeerLanes> lanes = new ConcurrentHashMap<>();
 
     // All fields below are guarded by this object's lock.
     private State state = State.PREPARED;
     private Map<Long, String> named = Map.of();
+    /** This server's address in the cluster's configuration, or else where it listens; empty if unknown. */
+    private String ownAddress;
+
     /** Peers whose lanes will be closed soon. */
     private final Set<Long> leaving = new HashSet<>();
     /** Peers that were named once and have been removed. */
@@ -66,7 +69,11 @@ final class Peers {
     /** Starts with the peers in the transport's configuration. */
     Peers(TransportContext context) {
         this.context = context;
-        ownAddress = new OwnAddress(context.config());
+        ownAddress = context.config().listenAddresses().stream()
+                // Other machines cannot connect to the wildcard address.
+                .filter(address -> !address.getAddress().isAnyLocalAddress())
+                .map(Addresses::print)
+                .collect(Collectors.joining(","));
         context.config().peers().forEach(this::add);
     }
 
@@ -103,7 +110,7 @@ final class Peers {
             if (peer != context.config().self()) {
                 keep(peer, address, before.get(peer));
             } else if (!address.isBlank()) {
-                ownAddress.named(address);
+                ownAddress = address;
             }
         });
         for (long peer : lanes.keySet()) {
@@ -179,6 +186,10 @@ final class Peers {
         }
     }
 
+    synchronized boolean isClosed() {
+        return state == State.CLOSED;
+    }
+
     /** Closes all lanes, permanently. */
     synchronized List<Future<?>> close() {
         state = State.CLOSED;
@@ -225,7 +236,7 @@ final class Peers {
      * connection alive for ever.
      */
     private synchronized String ownAddressFor(long peer) {
-        return unnamed.contains(peer) ? "" : ownAddress.text();
+        return unnamed.contains(peer) ? "" : ownAddress;
     }
 
     private void connect(PeerLanes peer) {

@@ -15,7 +15,6 @@ import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.MalformedMessageException.Kind;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.util.ArrayList;
-import java.util.zip.CRC32C;
 
 /**
  * Converts envelopes to snapshot messages, and rejects messages that no correct server would send, such as a file name
@@ -46,22 +45,7 @@ final class SnapshotPartDecoder {
                 yield new SnapshotPart.Declined(from, to, declined.getSnapshotId(), declined.getReason());
             }
             case MESSAGE_NOT_SET -> throw MessageDecoder.unknownMessage();
-            case HELLO,
-                    REQUEST_VOTE,
-                    REQUEST_VOTE_RESPONSE,
-                    PRE_VOTE,
-                    PRE_VOTE_RESPONSE,
-                    APPEND_ENTRIES,
-                    APPEND_ENTRIES_ACCEPTED,
-                    APPEND_ENTRIES_REJECTED,
-                    APPEND_ENTRIES_STALE,
-                    FORWARDED_PROPOSALS,
-                    PROPOSALS_REFUSED,
-                    FORWARDED_READ,
-                    FORWARDED_READ_GRANTED,
-                    FORWARDED_READ_REFUSED,
-                    FORWARDED_CHANGE,
-                    TIMEOUT_NOW -> throw impossible(envelope.getMessageCase() + " on the snapshot lane");
+            default -> throw impossible(envelope.getMessageCase() + " on the snapshot lane");
         };
     }
 
@@ -98,13 +82,12 @@ final class SnapshotPartDecoder {
             throw impossible("offset " + offset + " is too high for " + length + " bytes");
         }
         var data = message.getData().asReadOnlyByteBuffer();
-        var checksum = new CRC32C();
-        checksum.update(data.duplicate());
-        if ((int) checksum.getValue() != message.getChecksum()) {
+        int checksum = SnapshotPart.Chunk.checksumOf(data);
+        if (checksum != message.getChecksum()) {
             throw new MalformedMessageException(
                     Kind.DAMAGED,
                     "the checksum of " + length + " bytes at offset " + offset + " of a snapshot is "
-                            + Integer.toHexString((int) checksum.getValue()) + ", not "
+                            + Integer.toHexString(checksum) + ", not "
                             + Integer.toHexString(message.getChecksum()));
         }
         return new SnapshotPart.Chunk(from, to, message.getSnapshotId(), offset, message.getChecksum(), data);

@@ -6,16 +6,10 @@ import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.proto.RaftProto;
 
 /** Converts snapshot messages to envelopes. */
-final class SnapshotPartEncoder implements Encoder<SnapshotPart> {
+record SnapshotPartEncoder(Envelopes envelopes) implements Encoder<SnapshotPart> {
 
     /** Size of a file's entry without its name, as counted for limits. */
     private static final int FILE_BYTES = 16;
-
-    private final Envelopes envelopes;
-
-    SnapshotPartEncoder(Envelopes envelopes) {
-        this.envelopes = envelopes;
-    }
 
     @Override
     public RaftProto.Envelope encode(SnapshotPart part) {

@@ -70,7 +70,7 @@ final class TlsContexts {
         return pair(identity, tls.options(), context -> context.trustManager(trusted), clientAuth);
     }
 
-    /** Nobody checks this certificate, but TLS needs one. */
+    /** No peer checks this certificate, but TLS needs one. */
     private static Pair anonymous(TlsOptions options) {
         return pair(
                 SelfSigned.create("O=raft-kv", List.of("localhost"), Duration.ofDays(365)),
@@ -81,25 +81,18 @@ final class TlsContexts {
 
     private static Pair pair(
             Identity identity, TlsOptions options, UnaryOperator<SslContextBuilder> trust, ClientAuth clientAuth) {
+        var client = SslContextBuilder.forClient().keyManager(identity.privateKey(), identity.chain());
+        var server = SslContextBuilder.forServer(identity.privateKey(), identity.chain())
+                .clientAuth(clientAuth);
+        return new Pair(build(trust.apply(client), options), build(trust.apply(server), options));
+    }
+
+    private static SslContext build(SslContextBuilder builder, TlsOptions options) {
         try {
-            return new Pair(
-                    build(
-                            SslContextBuilder.forClient().keyManager(identity.privateKey(), identity.chain()),
-                            options,
-                            trust),
-                    build(
-                            SslContextBuilder.forServer(identity.privateKey(), identity.chain())
-                                    .clientAuth(clientAuth),
-                            options,
-                            trust));
+            return options.applyTo(GrpcSslContexts.configure(builder, SslProvider.JDK))
+                    .build();
         } catch (SSLException e) {
             throw new IllegalArgumentException("the certificates cannot be used for TLS: " + Addresses.reason(e), e);
         }
-    }
-
-    private static SslContext build(
-            SslContextBuilder builder, TlsOptions options, UnaryOperator<SslContextBuilder> trust) throws SSLException {
-        return options.applyTo(GrpcSslContexts.configure(trust.apply(builder), SslProvider.JDK))
-                .build();
     }
 }

@@ -6,7 +6,12 @@ import static io.raftkv.raft.transport.TestServers.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.TestServers.Server;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.time.Duration;
@@ -14,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +47,44 @@ class ChangingPeersTest {
         two.transport().send(chunk(2, 1, 0, 8));
         await().untilAsserted(() -> assertThat(two.received()).containsExactly(heartbeat(1, 2, 5)));
         await().untilAsserted(() -> assertThat(one.parts()).containsExactly(chunk(2, 1, 0, 8)));
+    }
+
+    /** A closing transport has closed its lanes, but still listens for a moment. */
+    @Test
+    void closingServerDoesNotTellAMemberThatItIsNone() throws Exception {
+        var context = new TransportContext(
+                servers.config(1),
+                new SimpleMeterRegistry(),
+                EventLoops.create("closing"),
+                null,
+                HostLookup.SYSTEM,
+                new LogLimiter(System::nanoTime),
+                new AtomicReference<>(Transport.Introductions.NONE));
+        var peers = new Peers(context);
+        var streams = new IncomingStreams(context, peers, new Transport.Receiver() {
+            @Override
+            public void receive(Message message) {}
+
+            @Override
+            public void receive(SnapshotPart part) {}
+        });
+        var service = ServerServiceDefinition.builder(SendMethod.RECEIVER.getServiceName())
+                .addMethod(SendMethod.RECEIVER, streams);
+        var listener = NettyServerBuilder.forAddress(servers.address(1))
+                .addService(service.build())
+                .build()
+                .start();
+        peers.close();
+
+        try (var member = new RawPeer(servers.address(1))) {
+            member.send(context.envelopes().hello(2, 1, SendMethod.PROTOCOL_VERSION, Lane.CONSENSUS, ""));
+
+            assertThat(member.end.join().getDescription()).isEqualTo("server 1 is shutting down");
+            assertThat(member.end.join().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        } finally {
+            listener.shutdownNow();
+            context.loops().close();
+        }
     }
 
     @Test
