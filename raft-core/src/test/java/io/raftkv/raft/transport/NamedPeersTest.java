@@ -44,8 +44,8 @@ class NamedPeersTest {
 
     @Test
     void aNameThatAppearsAndThenMovesIsFound() {
-        var one = startOneWithPeer("kv2", this::lookUp);
         try (var log = new LogRecorder()) {
+            var one = startOneWithPeer("kv2", this::lookUp);
             await().until(() -> !log.lines("unknown host kv2").isEmpty());
             names.put("kv2", List.of("127.0.0.2"));
             var two = servers.start(2);
