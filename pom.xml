@@ -85,6 +85,8 @@
     <!-- Each module chooses the order in which its longest tests come early. Otherwise one processor waits for the last. -->
     <raftkv.test.order>alphabetical</raftkv.test.order>
     <raftkv.it.jvms>2C</raftkv.it.jvms>
+    <!-- Runs programs during the build. -->
+    <raftkv.java>${java.home}/bin/java</raftkv.java>
   </properties>
 
   <dependencyManagement>
@@ -546,6 +548,10 @@
       <activation>
         <jdk>(,21)</jdk>
       </activation>
+      <properties>
+        <!-- The toolchain's. -->
+        <raftkv.java>java</raftkv.java>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>

@@ -18,8 +18,6 @@
     <raftkv.test.order>reversealphabetical</raftkv.test.order>
     <!-- Each test runs a cluster of its own. With more at a time, the servers are too slow to be tested. -->
     <raftkv.it.jvms>1C</raftkv.it.jvms>
-    <!-- The toolchain's, which exists if Maven runs on an older Java than the build needs. -->
-    <raftkv.java>java</raftkv.java>
   </properties>
 
   <dependencies>
@@ -159,16 +157,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>java-of-maven</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <raftkv.java>${java.home}/bin/java</raftkv.java>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -29,7 +29,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: raft-core/bin/explorer --print --mistakes
+      - run: raft-core/bin/explorer --print
       - run: cp raft-core/explorer/target/page/explorer.html raft-core/explorer/target/page/index.html
       - run: jepsen-lite/bin/jepsen-lite lesson --page raft-core/explorer/target/page/lessons.html
       - uses: actions/upload-pages-artifact@v5

@@ -19,7 +19,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: raft-core/bin/explorer --print --mistakes
+      - run: raft-core/bin/explorer --print
       # The page in Chromium, which this machine has, and an example of each planted mistake.
       - run: >
           mvn -B -pl raft-core,raft-core/explorer test -Draftkv.explorer.page=true

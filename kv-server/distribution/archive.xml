@@ -31,6 +31,16 @@
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${root}/raft-core/explorer/target/page/explorer.html</source>
+      <outputDirectory>raft-core/explorer</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${root}/jepsen-lite/target/lessons.html</source>
+      <outputDirectory>raft-core/explorer</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
     <!-- The jars that each program loads. -->
     <file>
       <source>${root}/raft-core/target/class-path</source>
@@ -99,7 +109,9 @@
         <include>kv-server/bin/kvutl</include>
         <include>raft-core</include>
         <include>raft-core/bin</include>
+        <include>raft-core/bin/explorer</include>
         <include>raft-core/bin/scenario</include>
+        <include>raft-core/explorer</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

@@ -31,10 +31,50 @@
       <artifactId>jepsen-lite</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Only builds the page, and is not part of the archive. -->
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-explorer</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.3</version>
+        <executions>
+          <execution>
+            <id>explorer</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${raftkv.java}</executable>
+              <workingDirectory>${root}/raft-core/explorer</workingDirectory>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-Dslf4j.internal.verbosity=ERROR</argument>
+                <argument>-cp</argument>
+                <argument>target/classes${path.separator}target/lib/*${path.separator}../target/lib/*</argument>
+                <argument>io.raftkv.raft.explorer.build.PageBuild</argument>
+                <argument>.</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- RocksDB's jar has 84 MB, because it brings a library for each of fifteen systems. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,7 +1,8 @@
 /** The task that the reader has chosen: its text, a question to answer before trying, and whether the goal is reached. */
 class Lesson {
-    /** {@code announce} tells a text to those who cannot see it appear. */
-    constructor(root, play, open, announce) {
+    /** {@code announce} has a screen reader say a text. */
+    constructor(root, play, player, open, announce) {
+        this.player = player;
         this.root = root;
         this.play = play;
         this.open = open;
@@ -15,13 +16,15 @@ class Lesson {
         this.doneAt = null;
         this.isNews = false;
         this.showsHint = false;
+        this.answeredAt = null;
+        this.shown = null;
     }
 
     get isDone() {
         return this.doneAt !== null;
     }
 
-    /** Looks whether the goal is reached at the current moment. A goal that was reached stays reached. */
+    /** Checks whether the goal is reached at the current moment. A goal that was reached stays reached. */
     look() {
         if (!this.isDone && this.chosen?.isDone(this.play.view, this.play)) {
             this.doneAt = this.play.at;
@@ -29,7 +32,7 @@ class Lesson {
         }
     }
 
-    /** What to tell those who cannot see that the goal is reached, once. */
+    /** What a screen reader says when the goal is reached; empty after the first call. */
     takeNews() {
         const text = this.isNews ? `Done. ${this.chosen.insight}` : "";
         this.isNews = false;
@@ -49,21 +52,58 @@ class Lesson {
         const button = (key, text, onclick) => el("button", {type: "button", "data-key": key, onclick}, text);
         fill(this.root,
             el("h2", {}, title, el("cite", {}, source)),
-            el("p", {}, task),
+            !this.isDone && el("p", {}, task),
             this.question(),
-            this.showsHint && !this.isDone && el("p", {class: "quiet"}, hint),
+            this.showsHint && !this.isDone && !this.isShowing && (Array.isArray(hint)
+                ? el("ol", {class: "quiet hint"}, hint.map(step => el("li", {}, step)))
+                : el("p", {class: "quiet hint"}, hint)),
+            this.isShowing && el("p", {class: "guide"}, this.guide),
             this.isDone && el("p", {}, el("b", {}, "Done. "), insight),
             el("p", {class: "buttons"},
-                !this.isDone && !this.showsHint && button("hint", "A hint", () => {
+                !this.isDone && !this.showsHint && !this.isShowing && button("hint", "A hint", () => {
                     this.showsHint = true;
                     this.show();
+                    this.root.querySelector(".hint").scrollIntoView({block: "nearest"});
                 }),
+                !this.isDone && button("show", this.isShowing ? "Show me the next step" : "Show me", () => this.showMe()),
                 this.isDone && this.doneAt < this.play.at && !this.chosen.isRecorded
                     && button("moment", "Show me the moment", () => this.play.goTo(this.doneAt)),
                 button("again", "From the beginning", () => this.open(this.chosen.id)),
                 this.isDone && next && button("next-lesson", `Next: ${next.title}`, () => this.open(next.id))),
             this.isDone && !next && el("p", {}, "This was the last lesson about Raft. Go on with ",
                 theoryLink("Distributed data, step by step"), "."));
+    }
+
+    /** Whether the run on the time line is the solution, and has steps left. */
+    get isShowing() {
+        return !this.isDone && !this.play.isAtEnd && this.shown?.actions.join() === this.play.actions.join();
+    }
+
+    get guide() {
+        const {at, actions} = this.play;
+        const detour = this.shown.isTakenBack && at === this.shown.at
+            ? "The solution continues from an earlier moment. “other future” brings your run back. " : "";
+        return `${detour}Next (${actions.length - at} to go): ${this.play.titleOf(at + 1)}.`;
+    }
+
+    /** Puts the rest of a solution on the time line, and takes its next step. */
+    showMe() {
+        const play = this.play;
+        this.player.stop();
+        if (this.chosen.isRecorded) {
+            this.player.toggle();
+            return;
+        }
+        if (!this.isShowing) {
+            const run = new Solution(this.chosen).from(play);
+            const isTakenBack = run.at < play.at;
+            this.shown = {...run, isTakenBack};
+            play.load(run, run.at, isTakenBack || !play.isAtEnd ? play.run : play.former);
+            if (isTakenBack) {
+                return;
+            }
+        }
+        play.next();
     }
 
     get verdict() {
@@ -75,19 +115,22 @@ class Lesson {
         if (!question || (this.isDone && this.answer === null)) {
             return null;
         }
-        return el("fieldset", {},
+        if (this.answer !== null) {
+            return el("details", {open: this.answeredAt === this.play.at && !this.showsHint},
+                el("summary", {"data-key": `option${this.answer}`}, el("b", {}, this.verdict), ` The answer is “${question.options[question.right]}”.`),
+                `${question.ask} ${question.because}`);
+        }
+        return !this.isShowing && el("fieldset", {},
             el("legend", {}, question.ask),
             question.options.map((option, i) => el("button", {
                 type: "button",
                 "data-key": `option${i}`,
-                disabled: this.answer !== null,
-                class: this.answer === null ? null : i === question.right ? "right" : i === this.answer ? "mistaken" : null,
                 onclick: () => {
                     this.answer = i;
+                    this.answeredAt = this.play.at;
                     this.show();
                     this.announce(`${this.verdict} ${question.because}`);
                 },
-            }, option)),
-            this.answer !== null && el("p", {}, el("b", {}, `${this.verdict} `), question.because));
+            }, option)));
     }
 }

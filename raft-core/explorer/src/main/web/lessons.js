@@ -12,30 +12,33 @@ const hasEntry = (server, entry) => server.log.some(other => other.index === ent
 /** Three servers, which S2 leads. All messages have arrived. */
 const ELECTED = "3.t2.d1.d2.d4.d5.d6.d7.d9.d10.d11.d12.d14.d15.d16.d17.d18.d19";
 
+/** The same after the paper's election. The lessons use it until pre-vote has been introduced. */
+const ELECTED_AS_IN_PAPER = "3p.t2.d1.d2.d4.d5.d6.d7.d9.d10.d11.d12.d13.d14";
+
 const LESSONS = [
     {
         id: "first-election",
         title: "Elect a leader",
         source: "P 5.2",
-        start: "3",
+        start: "3p",
         task: "Three servers have just started, and none of them leads. Make one of them the leader.",
         question: {
             ask: "The timer of S2 runs out first. What will S2 do?",
-            options: ["Start a new term and request votes", "Ask whether the others would vote for it", "Send heartbeats"],
-            right: 1,
-            because: "This is the pre-vote (D 9.6). It starts no term, so a server that nobody would elect disturbs nobody.",
+            options: ["Start a new term and request votes", "Wait for another timeout", "Send heartbeats"],
+            right: 0,
+            because: "S2 becomes a candidate: it increments its term, votes for itself and asks the others for their votes.",
         },
         isDone: view => leaders(view).length > 0,
         insight: "Two votes of three are a majority, and one of them was the leader's own.",
         hint: "Click the timer of S2, and then each message. Or press → a few times.",
-        solution: "t2.d1.d4.d5.d8",
+        solution: "t2.d1.d4",
     },
     {
         id: "normal-replication",
         title: "Commit a command",
         source: "P 5.3",
-        start: ELECTED,
-        task: "S2 leads. Let a client send it a command (+), and see to it that S2 applies the command. You need only two messages.",
+        start: ELECTED_AS_IN_PAPER,
+        task: "S2 leads. Let a client send it a command (+), and make sure that S2 applies the command. You need only two messages.",
         question: {
             ask: "How many of the three servers must have the entry on disk before it is committed?",
             options: ["One", "Two", "All three"],
@@ -45,15 +48,15 @@ const LESSONS = [
         isDone: view => leaders(view).some(leader => leader.state.length > 0),
         insight: "The leader counts its own copy and one other. The followers learn from the next message that the entry is committed.",
         hint: "Let one Append arrive, and the answer to it. Leave the other message where it is.",
-        solution: "p2.d20.d23",
+        solution: "p2.d15.d18",
     },
     {
         id: "ask-a-follower",
         asked: "What if I ask the wrong server?",
         title: "Ask a follower",
         source: "P 8",
-        start: ELECTED,
-        task: "S1 follows S2. Let a client send its command to S1 (+), and see to it that S1 applies the command.",
+        start: ELECTED_AS_IN_PAPER,
+        task: "S1 follows S2. Let a client send its command to S1 (+), and make sure that S1 applies the command.",
         question: {
             ask: "What will S1 do with the command?",
             options: ["Append it to its log", "Forward it to the leader"],
@@ -63,14 +66,14 @@ const LESSONS = [
         isDone: view => serverIn(view, 1).state?.length > 0,
         insight: "The command went to the leader and came back as an entry. In the paper, a follower sends the client to the leader instead.",
         hint: "Press + at S1 and deliver all messages.",
-        solution: "p1.d20.d21.d24.d25",
+        solution: "p1.d15.d16.d19.d20",
     },
     {
         id: "why-not-at-once",
         asked: "Why not commit at once?",
         title: "Why not commit at once?",
         source: "P 5.3",
-        start: `${ELECTED}.p2.l20.l21`,
+        start: `${ELECTED_AS_IN_PAPER}.p2.l15.l16`,
         task: "S2 leads and has written a command to its disk, but the network has lost both messages with it. "
             + "Crash S2, and let the other servers elect a leader.",
         question: {
@@ -83,14 +86,14 @@ const LESSONS = [
         insight: "The new leader has never heard of the command, and its log decides. Had a majority had the command, one of "
             + "the two servers would have it, and only that one could lead.",
         hint: "⋯ at S2: crash. Then click the timer of S3, and each message between S1 and S3.",
-        solution: "x2.t3.d23.d26.d27.d30",
+        solution: "x2.t3.d18.d21",
     },
     {
         id: "how-many-may-fail",
         asked: "How many servers may fail?",
         title: "How many may fail?",
         source: "P 5.3",
-        start: ELECTED,
+        start: ELECTED_AS_IN_PAPER,
         task: "S2 leads. Crash another server, and let a client send S2 a command. Go on until S2 has a command that cannot be committed.",
         question: {
             ask: "How many of three servers may fail?",
@@ -102,13 +105,13 @@ const LESSONS = [
             && leaders(view).some(leader => leader.running && leader.log.at(-1).type === "COMMAND" && leader.log.at(-1).index > leader.commitIndex),
         insight: "S2 has the command on its disk and waits. Nothing is lost: as soon as one of the others is back, there is a majority again.",
         hint: "⋯ at S1: crash. Press + at S2 and deliver all messages: the command is committed. Now do the same with S3.",
-        solution: "x1.p2.d21.d23.x3.p2",
+        solution: "x1.p2.d16.d18.x3.p2",
     },
     {
         id: "split-vote",
         title: "Split the votes",
         source: "P 5.2",
-        start: "4",
+        start: "4p",
         task: "Let two of four servers become candidates in the same term, and let every server vote, so that neither candidate wins.",
         question: {
             ask: "What does Raft do about a split vote?",
@@ -124,26 +127,61 @@ const LESSONS = [
                 && candidates.every(candidate => votes(candidate.id) < majority(view));
         },
         insight: "A server votes once per term, for the first candidate that asks. With two votes each, nobody has three.",
-        hint: "Let the timers of S1 and S4 run out, and let S2 and S3 answer both pre-votes. Then each candidate gets one of them.",
-        solution: "t1.t4.d1.d2.d6.d7.d9.d10.d11.d12.d13.d19",
+        hint: "Let the timers of S1 and S4 run out. Then deliver the request from S1 to S2, and the one from S4 to S3.",
+        solution: "t1.t4.d1.d7",
     },
     {
         id: "the-log-restricts-votes",
         asked: "Who may become the leader?",
         title: "Who may lead?",
         source: "P 5.4.1",
-        start: `${ELECTED}.u2-3.u1-3.p2.d20.d23.d24.d25.x2.j1-3.j2-3`,
+        start: `${ELECTED_AS_IN_PAPER}.u2-3.u1-3.p2.d15.d18.d19.d20.x2.j1-3.j2-3`,
         task: "S3 was cut off while S1 and S2 committed a command. Now S2 is down, and S3 is connected again. Try to make S3 the leader.",
         question: {
             ask: "S1 is the only other server. Will it vote for S3?",
             options: ["Yes, because there is no leader", "No"],
             right: 1,
-            because: "S1 compares the logs. That of S3 is behind, so S3 could not know an entry that is committed.",
+            because: "S1 compares the logs. S3's log is behind, so S3 might lack a committed entry.",
         },
         isDone: view => fires(view, "REFUSE_PROMISE", "DENY_OLD_LOG"),
         insight: "A committed entry is on a majority, and a leader needs votes from a majority. At least one server is in both, and it refuses.",
         hint: "Let the timer of S3 run out, and its message arrive at S1.",
-        solution: "t3.d26",
+        solution: "t3.d21",
+    },
+    {
+        id: "disruption",
+        title: "A server comes back",
+        source: "D 9.6",
+        start: `${ELECTED_AS_IN_PAPER}.u1-3.u2-3.t2.d15.d17.t2.d18.d20.t3.t2.d24.d26.t2.j1-3.j2-3`,
+        task: "S3 was cut off and started an election in vain, while S2 and S1 worked well. Now S3 is back. Let S2 send it a heartbeat, and deliver the answer.",
+        question: {
+            ask: "S2 leads term 1, and S3 is in term 2. What happens?",
+            options: ["S3 follows S2 again", "S2 steps down"],
+            right: 1,
+            because: "A server that sees a higher term becomes a follower, even if it is a healthy leader.",
+        },
+        isDone: view => leaders(view).length === 0 && fires(view, "HIGHER_TERM"),
+        insight: "Nothing was wrong with S2, but clients must now wait for an election. The next lesson prevents this.",
+        hint: "Click the timer of S2, and deliver all messages.",
+        solution: "t2.d28.d29",
+    },
+    {
+        id: "pre-vote",
+        asked: "What is pre-vote for?",
+        title: "Ask first: pre-vote",
+        source: "D 9.6",
+        start: `${ELECTED}.u1-3.u2-3.t2.d20.d22.t2.d23.d25.t3.t2.d29.d31.t2.j1-3.j2-3`,
+        task: "The same story with pre-vote, which the servers use from now on. S3 was cut off, and is back. Let S2 send it a heartbeat.",
+        question: {
+            ask: "What did S3 do this time when its timer ran out?",
+            options: ["It started a new term", "It asked whether the others would vote for it"],
+            right: 1,
+            because: "A pre-candidate starts a new term only when a majority says that it would vote for it.",
+        },
+        isDone: view => serverIn(view, 3).leader === 2,
+        insight: "S3 never raised its term, so S2 stays the leader. The price is one more round of messages before each election.",
+        hint: "Click the timer of S2, and deliver all messages.",
+        solution: "t2.d33",
     },
     {
         id: "follower-ahead",
@@ -273,7 +311,7 @@ const LESSONS = [
         title: "Figure 8: on a majority, and lost",
         source: "P 5.4.2, Figure 8",
         start: ELECTED,
-        task: "S2 leads term 1. Bring a command onto two of the three disks, and make sure that it is deleted all the same.",
+        task: "S2 leads term 1. Get a command onto two of the three disks, and then have it deleted anyway.",
         question: {
             ask: "The entry is on a majority. Is it committed?",
             options: ["Yes", "Not if it is from an earlier term"],
@@ -290,9 +328,14 @@ const LESSONS = [
                 .some(entry => earlier.some(past => past.servers.filter(other => hasEntry(other, entry)).length >= majority(past))));
         },
         insight: "Had the leader committed the entry by counting its copies, a committed entry would be lost now.",
-        hint: "S2 takes a command and crashes before it can send it. S3 leads term 2 and crashes before it can send anything. "
-            + "S2 comes back, leads term 3, and sends S1 the old entry, but not the new one. Then it is S3's turn again.",
-        solution: "p2.l20.l21.x2.t3.d23.d26.d27.d30.l31.x3.s2.t2.d34.d37.t2.d38.d41.d42.d45.d46.d49.d50.d51.l52.x2.s3.t3.d53.d56.t3.d57.d60.d61.d64.d65.d68.d69.d70.d71.d72.d73.d74",
+        hint: [
+            "Press + at S2. Lose both messages (point at one and choose “Lost”), and crash S2.",
+            "Click the timer of S3, and deliver messages one at a time until S3 leads. Lose its Append, and crash S3.",
+            "Restart S2, click its timer, and deliver all: S2 only learns the new term.",
+            "Click its timer again, and deliver messages one at a time until S1 has the command. Crash S2 right then.",
+            "Restart S3, click its timer, and deliver all: S3 only learns the new term. Click its timer again, and deliver all.",
+        ],
+        solution: "p2.l20.l21.x2.t3.d23.d26.d27.d30.l31.x3.s2.t2.d34.d37.t2.d38.d41.d42.d45.d46.d49.d50.d51.l52.x2.s3.t3.d53.d56.t3.d57.d60.d61.d64.d65.d68.d69",
     },
     {
         id: "snapshot",

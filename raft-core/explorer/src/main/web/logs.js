@@ -1,6 +1,14 @@
 /** More would be too many columns. Only servers that were recorded can have so many, or be so far apart. */
 const MOST_ENTRIES = 200;
 
+const LEGEND = [
+    ["committed", "a", "committed"],
+    ["", "a", "not known to be committed"],
+    ["unforced", "a", "not on disk yet: a crash loses it"],
+    ["", "⚙", "the members"],
+    ["", "–", "a new leader's empty entry"],
+];
+
 /** The logs of all servers, one below the other, so that entries with the same index can be compared. */
 class Logs {
     constructor(root) {
@@ -22,9 +30,8 @@ class Logs {
                         el("th", {scope: "col", class: "state"}, view.isRecorded ? "committed" : "applied"))),
                     el("tbody", {}, servers.map(server => this.row(server, first, last))))),
             el("p", {class: "legend"},
-                el("span", {class: "entry committed term-1"}, "a"), " committed ",
-                el("span", {class: "entry term-1"}, "a"), " not known to be committed ",
-                el("span", {class: "entry unforced term-1"}, "a"), " not forced to disk: a crash loses it. Colour and small number: term."));
+                LEGEND.map(([kind, sign, text]) => el("span", {}, el("span", {class: `entry term-1 ${kind}`}, sign), ` ${text}`)),
+                el("span", {}, "colour and small number: term")));
         // The newest entries are in view, whatever the log's length.
         const scroll = this.root.querySelector(".scroll");
         const edge = Math.max(0, ...[...scroll.querySelectorAll("td.entry")].map(cell => cell.offsetLeft + cell.offsetWidth));
@@ -55,7 +62,7 @@ class Logs {
             cells.push(el("td"));
         }
         return el("tr", {data: {role: server.running ? server.role : "DOWN"}},
-            el("th", {scope: "row"}, `S${server.id} `, el("small", {}, server.running ? ROLES[server.role] : "down")),
+            el("th", {scope: "row"}, `${nameOf(server.id)} `, el("small", {}, server.running ? ROLES[server.role] : "down")),
             cells,
             el("td", {class: "state"}, server.running ? server.state?.slice(-8).join(" ") || "nothing" : ""));
     }

@@ -42,7 +42,7 @@ const network = new Network(byId("network"), play);
 const logs = new Logs(byId("logs"));
 const why = new Why(
     byId("why"), play, JSON.parse(raftCores[""].rules()), new Source(json("code")), mistakes, openLesson);
-const lesson = new Lesson(byId("task"), play, openLesson, announce);
+const lesson = new Lesson(byId("task"), play, player, openLesson, announce);
 const timeline = new Timeline(byId("timeline"), play, player);
 const recordings = new RecordingFiles(json("recordings"), {
     button: byId("open"),
@@ -62,7 +62,7 @@ function writeAddress() {
     history.replaceState(null, "", `#${play.text}${lesson.chosen ? `&${lesson.chosen.id}` : ""}`);
 }
 
-/** Tells something to those who cannot see it. */
+/** Has a screen reader say a text. */
 function announce(text) {
     byId("announcement").textContent = text;
 }
@@ -74,7 +74,7 @@ function news(from, isPassage) {
         ? ["The beginning"]
         : isPassage
             ? views.slice(from + 1, at + 1).map((after, i) => newsOf(views[from + i], after)).filter(text => text !== "")
-            : [play.titleOf(at), ...view.isNewRun ? [] : changes(views[at - 1], view).map(({server, text}) => `S${server} ${text}`),
+            : [play.titleOf(at), ...view.isNewRun ? [] : changes(views[at - 1], view).map(({server, text}) => `${nameOf(server)} ${text}`),
                 ...view.steps.flatMap(step => step.answers.map(plain))];
     const count = view.messages.length;
     const underWay = `${count === 0 ? "No message" : count === 1 ? "1 message" : `${count} messages`} on the way`;
@@ -86,6 +86,7 @@ function news(from, isPassage) {
  * were taken at once.
  */
 function showAll(from, isPassage = false) {
+    serverNames = play.recording?.names.given ?? new Map();
     const isNext = play.at === from + 1;
     const duration = isNext && !stillness.matches ? Math.min(280, player.isPlaying ? player.pause * 0.6 : 280) : 0;
     network.show(play.view, isNext ? play.actions[from] : "", duration);
@@ -97,7 +98,7 @@ function showAll(from, isPassage = false) {
     clearTimeout(addressTimer);
     addressTimer = setTimeout(writeAddress, 200);
     byId("lesson").value = lesson.chosen?.id ?? "";
-    byId("size").value = String(play.size);
+    byId("size").value = play.size;
     byId("mistake").value = play.mistake;
     byId("beginning").hidden = play.at > 0 || lesson.chosen !== null || play.recording !== null;
     if (!player.isPlaying) {
@@ -119,13 +120,13 @@ async function openAddress() {
         return;
     }
     const link = Play.parse(run || lesson.chosen?.start || "3");
-    const size = link.size >= 3 && link.size <= 7 ? link.size : 3;
-    await open({...link, size, mistake: link.mistake ?? ""}, link.at);
+    const size = /^[3-7]p?$/.test(link.size) ? link.size : "3";
+    open({...link, size, mistake: link.mistake ?? ""}, link.at);
 }
 
-async function open(run, at) {
+function open(run, at) {
     player.stop();
-    const isThere = run.mistake === "" || (mistakes.find(run.mistake) && await mistakes.load(run.mistake));
+    const isThere = run.mistake === "" || mistakes.find(run.mistake);
     play.load({...run, mistake: isThere ? run.mistake : ""}, at);
     if (!isThere) {
         byId("missing").showModal();
@@ -139,7 +140,7 @@ async function openLesson(id) {
         play.playBack(await recordings.of(id), 0);
     } else {
         const start = Play.parse(lesson.chosen?.start ?? "3");
-        await open({...start, mistake: ""}, start.at);
+        open({...start, mistake: ""}, start.at);
     }
     scrollTo(0, 0);
     if (document.activeElement === document.body) {
@@ -156,6 +157,8 @@ const hasCore = "begin" in raftCores[""];
 document.body.classList.toggle("player", !hasCore);
 if (!hasCore) {
     byId("motto").textContent = `A recording, with ${why.source.whose}.`;
+} else if (why.source.whose.startsWith("your")) {
+    byId("motto").textContent = `Runs ${why.source.whose}.`;
 }
 
 byId("lesson").append(
@@ -165,17 +168,18 @@ byId("lesson").append(
             .filter(lesson => Boolean(lesson.isRecorded) === isRecorded)
             .map(({id, title}) => el("option", {value: id}, `${LESSONS.findIndex(lesson => lesson.id === id) + 1}. ${title}`)))));
 byId("lesson").addEventListener("change", () => openLesson(byId("lesson").value));
-byId("size").append(...[3, 4, 5, 6, 7].map(size => el("option", {value: String(size)}, `${size} servers`)));
+byId("size").append(...[["With pre-vote", ""], ["As in the paper, without pre-vote", "p"]].map(([label, paper]) =>
+    el("optgroup", {label}, [3, 4, 5, 6, 7].map(size => el("option", {value: size + paper}, `${size} servers${paper && ", paper"}`)))));
 byId("mistake").append(
     el("option", {value: ""}, "all rules kept"),
     ...mistakes.list.map(({id, title}) => el("option", {value: id}, `Break: ${sentence(title)}`)));
-const restart = () => lesson.chosen ? openLesson(lesson.chosen.id) : open({size: Number(byId("size").value), mistake: byId("mistake").value, actions: []}, 0);
+const restart = () => lesson.chosen ? openLesson(lesson.chosen.id) : open({size: byId("size").value, mistake: byId("mistake").value, actions: []}, 0);
 byId("size").addEventListener("change", () => {
     lesson.begin(null);
     restart();
 });
 byId("mistake").addEventListener("change", () => open({
-    size: Number(byId("size").value), mistake: byId("mistake").value, actions: [],
+    size: byId("size").value, mistake: byId("mistake").value, actions: [],
 }, 0));
 byId("restart").addEventListener("click", restart);
 byId("beginning").addEventListener("click", () => byId("why").scrollIntoView());

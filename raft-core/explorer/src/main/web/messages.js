@@ -61,7 +61,7 @@ class Messages {
         const sizes = new Map([...this.tokens].map(([number, token]) =>
             [number, {width: token.offsetWidth + 4, height: token.offsetHeight + 4}]));
         const links = new Map();
-        const taken = view.servers.map(server => ({...this.ring.centreOf(server.id), width: this.ring.cardWidth, height: this.ring.cardHeight}));
+        const taken = view.servers.map(server => ({...this.ring.centreOf(server.id), width: this.ring.cardWidth}));
         for (const message of view.messages) {
             const link = `${message.from}-${message.to}`;
             if (!links.has(link)) {
@@ -157,7 +157,7 @@ class Messages {
             token.after(this.letter); // a screen reader reads it there
         }
         fill(this.letter,
-            el("strong", {}, fullName(message), el("small", {}, `S${message.from} → S${message.to}`)),
+            el("strong", {}, fullName(message), el("small", {}, `${nameOf(message.from)} → ${nameOf(message.to)}`)),
             el("dl", {},
                 Object.entries({term: message.term, ...message.fields}).map(([name, value]) =>
                     [el("dt", {}, name), el("dd", {}, String(value))]),

@@ -1,4 +1,4 @@
-/** The mistakes that can be planted. Each core with a mistake is a file beside the page, loaded when somebody wants it. */
+/** The mistakes that can be planted. The core of the page contains them all, and a run switches one on. */
 class Mistakes {
     constructor(list) {
         this.list = list;
@@ -6,18 +6,6 @@ class Mistakes {
 
     find(id) {
         return this.list.find(mistake => mistake.id === id);
-    }
-
-    /** Resolves to whether there is such a core. */
-    load(id) {
-        if (id in raftCores) {
-            return Promise.resolve(true);
-        }
-        return new Promise(resolve => document.head.append(el("script", {
-            src: `mistakes/${id}.js`,
-            onload: () => resolve(true),
-            onerror: () => resolve(false),
-        })));
     }
 
     /** What the mistake changes in the source: the correct lines, and the wrong ones. */

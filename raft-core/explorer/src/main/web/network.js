@@ -13,7 +13,7 @@ class Network {
     /** Shows a moment. Messages are seen to move, in so many milliseconds, if {@code action} has just led to it. */
     show(view, action = "", duration = 0) {
         this.menu.close();
-        this.ring.layOut(view.servers.map(server => server.id));
+        this.ring.layOut(view.servers);
         if (duration > 0 && /^[dc]/.test(action)) {
             this.messages.fly(Number(action.slice(1)), duration);
         }
@@ -57,15 +57,15 @@ class Network {
             this.cards.set(server.id, card);
             this.root.append(card);
         }
-        const {x, y} = this.ring.centreOf(server.id);
+        const {x, y, height} = this.ring.centreOf(server.id);
         card.style.left = `${x - this.ring.cardWidth / 2}px`;
-        card.style.top = `${y - this.ring.cardHeight / 2}px`;
+        card.style.top = `${y - height / 2}px`;
         card.dataset.role = server.running ? server.role : "DOWN";
         card.setAttribute("aria-label", `Server ${server.id}`);
-        const name = `S${server.id}`;
+        const name = nameOf(server.id);
         const act = action => () => this.play.act(action);
         if (view.isRecorded) {
-            this.fillRecorded(card, server);
+            this.fillRecorded(card, server, view);
             return;
         }
         if (!server.running) {
@@ -86,6 +86,7 @@ class Network {
                 " ",
                 this.relation(server),
                 this.cutsOf(server, view)),
+            this.details(server, view),
             el("div", {class: "buttons"},
                 el("button", {
                     type: "button",
@@ -119,30 +120,47 @@ class Network {
             }, `slow disk: force${server.waiting.length > 0 ? `, then send ${server.waiting.length}` : ""}`));
     }
 
-    /** A server that nobody can ask for anything any more. */
-    fillRecorded(card, server) {
+    /** A recorded server has no buttons. */
+    fillRecorded(card, server, view) {
         const state = !server.isObserved ? "not recorded" : !server.running ? "down" : server.isMember ? ROLES[server.role] : "no member";
         fill(card,
-            el("h2", {}, `S${server.id}`, el("small", {}, state)),
+            el("h2", {}, nameOf(server.id), el("small", {}, state)),
             server.isObserved && el("p", {class: "facts"},
                 el("span", {class: `chip ${termClass(server.term)}`}, `term ${server.term}`),
                 " ",
-                server.running && this.relation(server)));
+                server.running && this.relation(server)),
+            server.running && this.details(server, view));
+    }
+
+    /** For a candidate, the votes that have not arrived yet. For a leader, nextIndex and matchIndex of each follower. */
+    details(server, view) {
+        if (server.votes) {
+            const coming = new Set(view.messages.filter(sent => isVoteFor(server, sent) && !server.votes.includes(sent.from))
+                .map(sent => sent.from));
+            return el("p", {class: "facts coming"}, `+ ${coming.size} on the way`);
+        }
+        const row = name => el("tr", {},
+            el("th", {scope: "row"}, name, el("span", {class: server.peers.length > 2 ? "unseen" : null}, "Index")),
+            server.peers.map(peer => el("td", {}, String(peer[`${name}Index`]))));
+        return server.peers?.length > 0 && el("table", {class: "progress", ...named("nextIndex and matchIndex of each follower")},
+            el("tr", {}, el("td"), server.peers.map(peer => el("th", {scope: "col"}, server.peers.length > 4 ? String(peer.id) : nameOf(peer.id)))),
+            row("next"),
+            row("match"));
     }
 
     /** The picture shows them as lines. */
     cutsOf(server, view) {
-        const others = view.servers.filter(other => isCut(view, server.id, other.id)).map(other => `S${other.id}`);
+        const others = view.servers.filter(other => isCut(view, server.id, other.id)).map(other => nameOf(other.id));
         return others.length > 0 && unseen(`, cut off from ${others.join(" and ")}`);
     }
 
     relation(server) {
         if (server.votes) {
-            return `${server.votes.length} of ${server.voters} votes`;
+            return `${server.votes.length} of ${server.voters} ${server.role === "CANDIDATE" ? "votes" : "agree"}`;
         }
         if (server.role === "LEADER") {
             return server.isHandingOver ? "hands over" : `commit ${server.commitIndex}`;
         }
-        return server.leader !== 0 ? `follows S${server.leader}` : server.votedFor !== 0 ? `voted S${server.votedFor}` : "";
+        return server.leader !== 0 ? `follows ${nameOf(server.leader)}` : server.votedFor !== 0 ? `voted ${nameOf(server.votedFor)}` : "";
     }
 }

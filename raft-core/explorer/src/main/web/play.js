@@ -11,13 +11,14 @@ class Play {
         this.former = null;
     }
 
+    /** {@code size} is the number of servers as text, followed by "p" for the paper's election, without pre-vote. */
     begin(size, mistake = "", actions = []) {
         this.size = size;
         this.mistake = mistake;
-        this.core = raftCores[mistake];
+        this.core = raftCores[""];
         this.recording = null;
         this.actions = [];
-        this.views = [JSON.parse(this.core.begin(size))];
+        this.views = [JSON.parse(this.restartCore())];
         this.told = 0;
         this.at = 0;
         this.former = null;
@@ -29,10 +30,15 @@ class Play {
         }
     }
 
+    restartCore() {
+        Play.userOfCore = this;
+        return this.core.begin(parseInt(this.size), this.size.endsWith("p") ? "WITHOUT_PRE_VOTE" : "WITH_PRE_VOTE", this.mistake);
+    }
+
     /** Shows what servers did. */
     playBack(recording, at = recording.firstWrong) {
         Object.assign(this, {
-            recording, size: 3, mistake: "", core: raftCores[""], former: null, parting: null,
+            recording, size: "3", mistake: "", core: raftCores[""], former: null, parting: null,
             actions: recording.actions, views: recording.views,
         });
         this.at = Math.max(0, Math.min(at, this.actions.length));
@@ -41,6 +47,10 @@ class Play {
 
     get view() {
         return this.views[this.at];
+    }
+
+    get run() {
+        return {size: this.size, mistake: this.mistake, actions: this.actions, at: this.at};
     }
 
     get isAtEnd() {
@@ -61,7 +71,7 @@ class Play {
         } else if (this.recording) {
             return false;
         }
-        const former = this.isAtEnd ? this.former : {actions: this.actions, at: this.at};
+        const former = this.isAtEnd ? this.former : this.run;
         if (!this.follow(action)) {
             return false;
         }
@@ -75,8 +85,8 @@ class Play {
         if (this.view.broken) {
             return false;
         }
-        if (this.told !== this.at) {
-            this.core.begin(this.size);
+        if (this.told !== this.at || Play.userOfCore !== this) {
+            this.restartCore();
             if (this.at > 0) {
                 this.core.repeat(this.actions.slice(0, this.at).join("."));
             }
@@ -117,10 +127,7 @@ class Play {
         const onChange = this.onChange;
         this.onChange = this.onPassed;
         for (let count = 0; count < 300 && this.view.messages.length > 0 && !this.view.broken; count++) {
-            const message = this.view.messages[0];
-            const receiver = this.view.servers.find(server => server.id === message.to);
-            const arrives = receiver?.running && !isCut(this.view, message.from, message.to);
-            this.act((arrives ? "d" : "l") + message.number);
+            this.act(arrivalOfOldest(this.view));
         }
         this.onChange = onChange;
         if (this.at !== from) {
@@ -129,7 +136,7 @@ class Play {
     }
 
     restoreFormer() {
-        this.load({size: this.size, mistake: this.mistake, actions: this.former.actions}, this.former.at);
+        this.load(this.former, this.former.at);
     }
 
     /** The same run in a core with another mistake, or with none, as far as it is possible there. */
@@ -144,12 +151,13 @@ class Play {
 
     /** A shorter run that breaks the same guarantee. */
     shorten() {
-        const actions = this.core.shorten(this.size, this.actions.join(".")).split(".");
+        const actions = this.core.shorten(parseInt(this.size), this.actions.join(".")).split(".");
         this.load({size: this.size, mistake: this.mistake, actions}, actions.length);
     }
 
-    load({size, mistake = this.mistake, actions}, at) {
+    load({size, mistake = this.mistake, actions}, at, former = null) {
         this.begin(size, mistake, actions);
+        this.former = former;
         this.at = Math.max(0, Math.min(at, this.actions.length));
         this.onChange(-1);
     }
@@ -167,8 +175,14 @@ class Play {
         const [run, at] = text.split("@");
         const [start, ...actions] = run.split(".");
         const [size, mistake] = start.split("~");
-        return {size: Number(size), mistake, actions, at: at === undefined ? actions.length : Number(at)};
+        return {size, mistake, actions, at: at === undefined ? actions.length : Number(at)};
     }
+}
+
+/** The action that delivers the oldest message, or loses it if its receiver cannot be reached. */
+function arrivalOfOldest(view) {
+    const {from, to, number} = view.messages[0];
+    return (view.servers.find(server => server.id === to)?.running && !isCut(view, from, to) ? "d" : "l") + number;
 }
 
 function isCut(view, server, other) {

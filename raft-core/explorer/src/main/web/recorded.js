@@ -1,7 +1,11 @@
 /** Numbers for servers. Real ones have ids of up to 64 bits, which nobody can read, so they are numbered as they appear. */
 class RecordedNames {
-    constructor() {
+    /** Servers whose traces have a name are numbered first, in the order of their names. */
+    constructor(lines) {
         this.numbers = new Map();
+        const named = lines.filter(line => typeof line.name === "string")
+            .sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}));
+        this.given = new Map(named.map(line => [this.of(line.server), line.name]));
     }
 
     of(id) {
@@ -11,14 +15,20 @@ class RecordedNames {
         const key = String(id);
         if (!this.numbers.has(key)) {
             this.numbers.set(key, this.numbers.size + 1);
+            if (this.given?.size > 0) {
+                this.given.set(this.numbers.size, RecordedNames.hex(key).slice(0, 6)); // S2 could be mistaken for n2
+            }
         }
         return this.numbers.get(key);
     }
 
-    /** For each server with another name in its log: its number here, and that name. */
+    /** The ids of servers that the page had to number itself, as their logs print them. */
     get list() {
-        return [...this.numbers].map(([id, number]) =>
-            `S${number} is ${/^-?\d+$/.test(id) ? BigInt.asUintN(64, BigInt(id)).toString(16) : id}`);
+        return this.given.size > 0 ? [] : [...this.numbers].map(([id, number]) => `${nameOf(number)} is ${RecordedNames.hex(id)}`);
+    }
+
+    static hex(id) {
+        return /^-?\d+$/.test(id) ? BigInt.asUintN(64, BigInt(id)).toString(16) : id;
     }
 }
 
@@ -86,7 +96,7 @@ function membersText({voters, oldVoters, others}) {
     if (voters.length === 0) {
         return "…";
     }
-    const names = ids => `{${ids.map(id => `S${id}`).join(", ")}}`;
+    const names = ids => `{${ids.map(nameOf).join(", ")}}`;
     return (oldVoters.length > 0 ? `${names(oldVoters)}+` : "") + names(voters) + (others.length > 0 ? ` without a vote ${names(others)}` : "");
 }
 
@@ -112,17 +122,21 @@ function votesAfter(old, server, line, message) {
     return isVote && !votes.includes(message.from) ? [...votes, message.from] : votes;
 }
 
-/** Whether a message grants a vote in the current election of a server. A pre-vote carries the term that would begin. */
+/** Whether a message grants a vote in the current election of a server. */
 function isVoteFor({id, role, term}, message) {
-    return message.yes === true && message.to === id && (role === "CANDIDATE"
-        ? message.kind === "RequestVote" && message.term === term
-        : message.kind === "PreVote" && message.term === term + 1);
+    return message.yes === true && message.to === id && message.term === term
+        && message.kind === (role === "CANDIDATE" ? "RequestVote" : "PreVote");
 }
 
 /** Whether a message is a heartbeat, or may be the answer to one. */
 function isRoutine(message) {
     return message.from === message.to
         || (message.kind === "AppendEntries" && (message.yes === true || message.entries?.length === 0));
+}
+
+/** Whether an input is a client's request, directly or through a follower. */
+function isFromClient(input) {
+    return ["Input.Proposed", "Input.ReadRequested", "ForwardedProposals", "ForwardedRead"].includes(input?.message?.kind ?? input?.kind);
 }
 
 /** What clients are told. */
@@ -138,19 +152,19 @@ function recordedAnswers(effects) {
 function recordedTitle(input, id, message) {
     if (message) {
         return message.from === id
-            ? `The disk of S${id} has finished its writes`
-            : `S${id} receives from S${message.from}: ${fullName(message)}`;
+            ? `The disk of ${nameOf(id)} has finished its writes`
+            : `${nameOf(id)} receives from ${nameOf(message.from)}: ${fullName(message)}`;
     }
     switch (input?.kind) {
-        case "Input.Tick": return `The timer of S${id} runs out`;
-        case "Input.Proposed": return `A client sends S${id} ${input.proposals.map(proposal => shortText(proposal.payload)).join(", ")}`;
-        case "Input.ReadRequested": return `A client of S${id} wants to read`;
-        case "Input.EntriesRead": return `The disk of S${id} has read entries for S${input.request?.peer}`;
-        case "Input.StatePersisted": return `The state machine of S${id} is on disk up to entry ${input.index}`;
-        case "Input.SnapshotTaken": return `S${id} has a snapshot up to entry ${input.lastIncludedIndex}`;
-        case "Input.SnapshotTransferEnded": return `S${id} has finished sending a snapshot`;
-        case "Input.MembershipChangeRequested": return `S${id} is asked to change the members`;
-        case "Input.TransferRequested": return `S${id} is asked to hand over the leadership`;
-        default: return `S${id} sends messages`;
+        case "Input.Tick": return `The timer of ${nameOf(id)} runs out`;
+        case "Input.Proposed": return `A client sends ${nameOf(id)} ${input.proposals.map(proposal => shortText(proposal.payload)).join(", ")}`;
+        case "Input.ReadRequested": return `A client of ${nameOf(id)} wants to read`;
+        case "Input.EntriesRead": return `The disk of ${nameOf(id)} has read entries for ${nameOf(input.request?.peer)}`;
+        case "Input.StatePersisted": return `The state machine of ${nameOf(id)} is on disk up to entry ${input.index}`;
+        case "Input.SnapshotTaken": return `${nameOf(id)} has a snapshot up to entry ${input.lastIncludedIndex}`;
+        case "Input.SnapshotTransferEnded": return `${nameOf(id)} has finished sending a snapshot`;
+        case "Input.MembershipChangeRequested": return `${nameOf(id)} is asked to change the members`;
+        case "Input.TransferRequested": return `${nameOf(id)} is asked to hand over the leadership`;
+        default: return `${nameOf(id)} sends messages`;
     }
 }

@@ -20,11 +20,28 @@ class Recording {
         const lines = files.flatMap(({name, text}) => Recording.lines(name, text));
         if (files.length > 1) {
             lines.sort((a, b) => a.now - b.now);
+            lines.push(...lines.some(line => "recording" in line) ? [] : Recording.endsOfTraces(lines));
+            lines.sort((a, b) => a.now - b.now);
         }
         if (!lines.some(line => line.after)) {
             throw new UnreadableRecording(`${files.map(file => file.name).join(", ")} contains no steps of servers.`);
         }
         return new Recording(lines);
+    }
+
+    /** A killed server cannot record its end. Its trace stops long before its next start, or before the other traces do. */
+    static endsOfTraces(lines) {
+        const ends = [];
+        const last = new Map();
+        const steps = lines.filter(line => line.after);
+        for (const line of steps) {
+            if (isStart(line) && line.after.leader === 0 && line.now - last.get(line.server)?.now > 0.2e9) {
+                ends.push(last.get(line.server));
+            }
+            last.set(line.server, line);
+        }
+        ends.push(...[...last.values()].filter(line => steps.at(-1).now - line.now > 2e9));
+        return ends.map(({server, now}) => ({server, now, stopped: "falls silent: its trace ends here"}));
     }
 
     static lines(name, text) {
@@ -47,7 +64,7 @@ class Recording {
                 throw new UnreadableRecording(`${name} was written by a newer version of raft-kv. Open it with the explorer of that version.`);
             }
             now = Number(line.now ?? now);
-            if ("ran" in line || "suspect" in line) {
+            if ("ran" in line || "suspect" in line || "progress" in line) {
                 Object.assign(lastStep, line);
                 return;
             }
@@ -74,7 +91,11 @@ class Recording {
     constructor(lines) {
         this.heading = lines.find(line => "recording" in line) ?? {};
         this.origin = "recording" in this.heading ? 0 : lines[0].now; // a node counts from any moment
-        this.names = new RecordedNames();
+        this.names = new RecordedNames(lines);
+        serverNames = this.names.given;
+        if (lines.some(line => "broken" in line) && !lines.some(line => "suspect" in line || "ran" in line)) {
+            Audit.markFirstWrong(lines, id => nameOf(this.names.of(id)));
+        }
         this.observed = new Set(lines.filter(line => line.after).map(line => this.names.of(line.server)));
         this.journeys = this.findJourneys(lines);
         this.nextStarts = this.findNextStarts(lines);
@@ -100,7 +121,8 @@ class Recording {
     /** The moment to open at: the suspect step, otherwise the broken guarantee, otherwise the beginning. */
     get firstWrong() {
         const suspect = this.views.findIndex(view => view.steps.some(step => step.suspect));
-        return suspect >= 0 ? suspect : Math.max(0, this.views.findIndex(view => view.broken));
+        const failure = this.views.findIndex(view => view.broken?.endsRun);
+        return [suspect, failure, this.views.findIndex(view => view.broken), 0].find(at => at >= 0);
     }
 
     /** For each line, the messages that it sends, with the last line in which each of them arrives or is lost. */
@@ -209,7 +231,7 @@ class Recording {
         } else if (line.stopped !== undefined) {
             this.stop(line, at);
         } else if (line.happened !== undefined) {
-            this.moment(`S${this.names.of(line.server)}: ${line.happened}`);
+            this.moment(`${nameOf(this.names.of(line.server))}: ${line.happened}`);
         } else if (line.lost) {
             this.lose(line, at);
         } else if (isOpening) {
@@ -221,7 +243,7 @@ class Recording {
             this.views[last] = {...this.views[last], confirmed: [...this.views[last].confirmed ?? [], String(line.confirmed)]};
         } else if (line.broken !== undefined) {
             const [, guarantee, what] = /^([\w '-]+) (?:\(P Figure 3\) is violated|is broken): ([^]*)$/.exec(line.broken) ?? [null, "", String(line.broken)];
-            this.moment("", {broken: {guarantee, what}}, "broken");
+            this.moment("", {broken: {guarantee, what, endsRun: line.failed}}, "broken");
         } else if (line.summary) {
             this.depth++;
             this.summary = line.summary;
@@ -253,7 +275,7 @@ class Recording {
         this.servers.set(id, server);
         this.addMembers(server.configuration);
         if (!isQuiet) {
-            this.moment(`S${id} starts`, {}, `s${id}`);
+            this.moment(`${nameOf(id)} starts`, {}, `s${id}`);
         }
     }
 
@@ -348,7 +370,7 @@ class Recording {
         const disk = restart ? this.stateOf(id, restart) : server;
         this.servers.set(id, {...server, log: disk.log, snapshot: disk.snapshot, term: disk.term, votedFor: disk.votedFor, running: false});
         this.messages = this.messages.filter(message => message.from !== message.to || message.from !== id);
-        this.moment(`S${id} ${line.stopped}`, {}, `x${id}`);
+        this.moment(`${nameOf(id)} ${line.stopped}`, {}, `x${id}`);
     }
 
     step(line, at) {
@@ -358,6 +380,7 @@ class Recording {
         const old = this.servers.get(id) ?? {...UNKNOWN_SERVER, id, isObserved: true};
         let server = {...old, ...this.changedState(line.after), running: true};
         server.votes = votesAfter(old, server, line, message);
+        server.peers = line.progress?.map(peer => ({...peer, id: this.names.of(peer.server)}));
         for (const write of line.effects.writes ?? []) {
             server = {...server, ...this.written(server, write)};
         }
@@ -387,7 +410,10 @@ class Recording {
         return entry;
     }
 
-    /** Adds a moment, unless nothing new has happened. What a server sends at once belongs to what it did before. */
+    /**
+     * Adds a moment, unless nothing new has happened. What a server sends at once belongs to what it did before,
+     * and consecutive requests from clients are one moment.
+     */
     tellStep(line, id, message, received) {
         const step = {
             server: id,
@@ -395,6 +421,8 @@ class Recording {
             rules: line.rules.filter(rule => typeof rule === "string"),
             answers: recordedAnswers(line.effects),
             ran: line.ran,
+            brokenRule: line.brokenRule,
+            isFromClient: isFromClient(line.input) && !line.ran && !line.suspect,
             suspect: line.suspect && String(line.suspect),
         };
         const isQuiet = !step.suspect && !line.isBeforeFailure && Object.keys(line.after).length === 0
@@ -408,6 +436,10 @@ class Recording {
             const last = this.views.length - 1;
             const {title, steps} = this.views[last];
             this.views[last] = this.view({title, steps: [...steps, step]});
+        } else if (step.isFromClient && this.views.at(-1).steps[0]?.isFromClient && !this.views.at(-1).confirmed) {
+            const steps = [...this.views.pop().steps, step];
+            this.views.push(this.view({title: `${steps.filter(other => other.isFromClient).length} requests from clients arrive`, steps}));
+            this.lastServer = id;
         } else if (!isQuiet) {
             const action = received ? `d${received.number}` : line.input?.kind === "Input.Tick" ? `t${id}` : "";
             this.moment(recordedTitle(line.input, id, message), {steps: [step]}, action);
@@ -457,8 +489,9 @@ class Recording {
     lose(line, at) {
         const message = recordedMessage(line.lost, this.names);
         this.take(at);
-        if (!isRoutine(message)) {
-            this.moment(`Lost on the way to S${message.to}, from S${message.from}: ${fullName(message)} (${line.why})`);
+        const isAmongClients = this.views.at(-1).steps.filter(step => step.isFromClient).length > 1;
+        if (!isRoutine(message) && !isAmongClients) {
+            this.moment(`Lost on the way to ${nameOf(message.to)}, from ${nameOf(message.from)}: ${fullName(message)} (${line.why})`);
         }
     }
 }

@@ -5,24 +5,31 @@ class Ring {
     }
 
     /** Places the servers on an ellipse that fills the room there is. */
-    layOut(ids) {
+    layOut(servers) {
+        const ids = servers.map(server => server.id);
         this.width = this.root.clientWidth;
         this.height = this.root.clientHeight;
         this.cardWidth = Math.min(154, Math.max(116, this.width * 0.27));
         this.cardHeight = 88;
-        const margin = {x: this.cardWidth / 2 + 12, y: this.cardHeight / 2 + 12};
+        const margin = {x: this.cardWidth / 2 + 12, y: this.cardHeight / 2 + 23};
         const angles = ids.map((_, i) => (2 * Math.PI * i) / ids.length - Math.PI / 2);
         const lowest = Math.max(...angles.map(Math.sin));
         const widest = Math.max(...angles.map(Math.cos));
         this.places = new Map(ids.map((id, i) => [id, {
-            x: this.width / 2 + (this.width / 2 - margin.x) * (Math.cos(angles[i]) / widest),
-            y: margin.y + (this.height - 2 * margin.y - 12) * ((Math.sin(angles[i]) + 1) / (lowest + 1)),
+            x: this.width / 2 + (this.width / 2 - margin.x) * (Math.cos(angles[i]) / Math.max(widest, 0.1)),
+            y: margin.y + (this.height - 2 * margin.y - 12) * ((Math.sin(angles[i]) + 1) / (lowest + 1 || 1)),
+            height: this.heightOf(servers[i]),
         }]));
         this.root.style.setProperty("--card-width", `${this.cardWidth}px`);
     }
 
+    /** The cards of candidates and leaders have more to show. */
+    heightOf(server) {
+        return this.cardHeight + (server.peers?.length > 0 ? 42 : server.votes ? 14 : 0);
+    }
+
     centreOf(id) {
-        return this.places.get(id) ?? {x: this.width / 2, y: this.height / 2};
+        return this.places.get(id) ?? {x: this.width / 2, y: this.height / 2, height: 0};
     }
 
     /** A curve between two servers that bends towards the middle, so that it passes no other server. */
@@ -40,7 +47,7 @@ class Ring {
             y: (1 - t) ** 2 * a.y + 2 * t * (1 - t) * control.y + t ** 2 * b.y,
         });
         const isFree = (point, card) => Math.abs(point.x - card.x) > this.cardWidth / 2 + 34
-            || Math.abs(point.y - card.y) > this.cardHeight / 2 + 16;
+            || Math.abs(point.y - card.y) > card.height / 2 + 16;
         let begin = 0;
         let end = 1;
         while (begin < 0.5 && !isFree(at(begin), a)) {
@@ -55,7 +62,7 @@ class Ring {
     /** The tip of an arrow where a curve reaches a server. */
     head(at, card) {
         let t = 1;
-        while (t > 0.5 && Math.abs(at(t).x - card.x) < this.cardWidth / 2 + 3 && Math.abs(at(t).y - card.y) < this.cardHeight / 2 + 3) {
+        while (t > 0.5 && Math.abs(at(t).x - card.x) < this.cardWidth / 2 + 3 && Math.abs(at(t).y - card.y) < card.height / 2 + 3) {
             t -= 0.01;
         }
         const tip = at(t);

@@ -5,10 +5,14 @@ class Source {
         this.files = sources;
     }
 
-    /** The lines of a class; none if the page does not have its source. */
-    linesOf(type, core) {
-        const files = {...this.files, ...core?.sources};
-        return Object.hasOwn(files, type) ? files[type].split(/\r\n|\r|\n/) : [];
+    /** The lines of a class, with the mistake if one is given; none if the page does not have its source. */
+    linesOf(type, mistake) {
+        if (!Object.hasOwn(this.files, type)) {
+            return [];
+        }
+        return (mistake?.changes ?? []).filter(change => change.type === type)
+            .reduce((text, {correct, wrong}) => text.replace(correct, () => wrong), this.files[type])
+            .split(/\r\n|\r|\n/);
     }
 
     /** A method that ran in a recorded step, with the executed lines marked; null without its source. */
@@ -19,10 +23,10 @@ class Source {
             : null;
     }
 
-    /** The method that applies a rule, with the rule's lines marked; null if the source does not name the rule. */
-    methodOf(rule, name, core) {
+    /** The method that applies a rule, with the rule's lines marked if it names the rule; null if there is no such method. */
+    methodOf(rule, name, mistake) {
         const [type, method] = rule.method.split(".");
-        const lines = this.linesOf(type, core);
+        const lines = this.linesOf(type, mistake);
         const fired = new RegExp(`Rule\\.${name}\\b`);
         const declaration = new RegExp(`^    \\S.*\\b${method}\\(`);
         let begin = -1;
@@ -37,7 +41,7 @@ class Source {
                 return {type, method, lines, begin, end, isMarked: line => line >= first && line <= last};
             }
         }
-        return null;
+        return begin < 0 ? null : {type, method, lines, begin, end: lines.indexOf("    }", begin), isMarked: () => false};
     }
 
     /** The innermost block around a line, with its condition; in a loop or at the end of a method, only what follows the line. */
@@ -60,9 +64,9 @@ class Source {
     }
 
     /** The lines of a core with a mistake that the correct one does not have. */
-    plantedIn(type, core) {
-        const correct = new Set(this.files[type]?.split("\n"));
-        return new Set(core.sources?.[type]?.split("\n").filter(line => !correct.has(line)));
+    plantedIn(type, mistake) {
+        const correct = new Set(this.linesOf(type));
+        return new Set(this.linesOf(type, mistake).filter(line => !correct.has(line)));
     }
 
     /** A line with comments, strings and keywords set apart. */

@@ -61,7 +61,7 @@ class Timeline {
         } else if (after.broken) {
             return {kind: "broken", text: "✗"};
         } else if (leader) {
-            return {kind: `leader ${termClass(leader.term)}`, text: `S${leader.id}`};
+            return {kind: `leader ${termClass(leader.term)}`, text: nameOf(leader.id)};
         } else if (action.startsWith("x")) {
             return {kind: "crash", text: "✕"};
         }

@@ -35,14 +35,18 @@ class Why {
         const steps = view.steps.filter(step => step.rules.length > 0 || step.answers.length > 0);
         const fired = steps.flatMap(step => [...new Set(step.rules)]
             .filter(name => Object.hasOwn(this.rules, name))
-            .map(name => ({server: step.server, name})));
+            .map(name => ({server: step.server, name})))
+            .filter((rule, i, all) => all.findIndex(other => other.name === rule.name && other.server === rule.server) === i);
         const suspect = view.steps.find(step => step.suspect);
         const ran = (suspect ? [suspect] : view.steps).flatMap(step => step.ran ?? []).filter(method => this.source.executed(method));
         const knowsMethods = view.steps.some(step => step.ran);
+        if (Object.hasOwn(this.rules, suspect?.brokenRule)) {
+            this.chosen ??= {server: suspect.server, name: suspect.brokenRule};
+        }
         this.chosen ??= knowsMethods ? ran[0] : fired.findLast(rule => !COMMON_RULES.has(rule.name)) ?? fired.at(-1);
         const method = this.chosen && (knowsMethods
             ? this.source.executed(this.chosen)
-            : this.source.methodOf(this.rules[this.chosen.name], this.chosen.name, this.play.core));
+            : this.source.methodOf(this.rules[this.chosen.name], this.chosen.name, this.mistakes.find(this.play.mistake)));
         const told = [
             suspect && this.suspect(suspect.suspect),
             view.broken && el("div", {class: "broken", role: "alert"},
@@ -64,10 +68,10 @@ class Why {
             !view.isNewRun && this.changes(changes(views[at - 1], view)),
             view.confirmed?.map(claim => el("p", {class: "confirmed"}, claim)),
             steps.map(step => step.answers.map(answer =>
-                el("p", {class: "answer"}, `S${step.server} answers its client: ${plain(answer)}`))),
+                el("p", {class: "answer"}, `${nameOf(step.server)} answers its client: ${plain(answer)}`))),
             !knowsMethods && fired.length > 0
                 && el("ol", {class: "rules", "aria-label": "Rules that were applied"}, fired.map(rule => this.rule(rule))),
-            !view.isRecorded && fired.length === 0 && view.steps.length > 0 && el("p", {class: "quiet"}, "No rule had to be applied."),
+            !view.isRecorded && fired.length === 0 && view.steps.length > 0 && el("p", {class: "quiet"}, withoutRule(views[at - 1], view)),
             this.play.recording && this.play.isAtEnd && this.explanation(this.play.recording.heading),
         ];
         fill(this.root,
@@ -171,7 +175,7 @@ class Why {
         const {views} = this.play;
         const leader = newLeader(views[at - 1], views[at]);
         return views[at].broken?.guarantee ? `${views[at].broken.guarantee} is broken`
-            : leader ? `S${leader.id} leads term ${leader.term}` : this.play.titleOf(at);
+            : leader ? `${nameOf(leader.id)} leads term ${leader.term}` : this.play.titleOf(at);
     }
 
     explanation(heading) {
@@ -182,14 +186,14 @@ class Why {
         return [
             el("h2", {}, "Nothing has happened yet"),
             el("p", {}, "All servers have just started. They are followers and wait to hear from a leader. There is none."),
-            el("p", {}, "The server whose timer runs out first will look for votes. ",
+            el("p", {}, "The server whose timer runs out first asks for votes. ",
                 el("b", {}, "Click the timer of a server"), ", or press ", el("kbd", {}, "→"), " and see which one is first."),
-            el("p", {}, "Here you will read which rules of Raft the servers apply, and see the code that applies them."),
-            el("p", {class: "buttons"}, el("button", {
+            el("p", {}, `Each step shows the rules of Raft that a server applies, and the lines that apply them. This page runs ${this.source.whose}.`),
+            el("p", {class: "buttons outside-lessons"}, el("button", {
                 type: "button", "data-key": "first-lesson", onclick: () => this.openLesson(LESSONS[0].id),
             }, "New to Raft? Begin with the first lesson")),
-            el("h3", {}, "Or begin with a question"),
-            el("ul", {class: "questions"}, LESSONS.filter(({asked}) => asked).map(({id, asked}) => el("li", {}, el("button", {
+            el("h3", {class: "outside-lessons"}, "Or begin with a question"),
+            el("ul", {class: "questions outside-lessons"}, LESSONS.filter(({asked}) => asked).map(({id, asked}) => el("li", {}, el("button", {
                 type: "button", "data-key": `ask-${id}`, onclick: () => this.openLesson(id),
             }, asked)))),
             el("p", {class: "quiet"}, "What replication lag, lost answers, clocks and partitions do to data: ",
@@ -197,7 +201,7 @@ class Why {
         ];
     }
 
-    /** The fields of the message that was received, because the code below speaks of them. */
+    /** The fields of the message that was received, because the code below refers to them. */
     contents(message) {
         if (!message || message.from === message.to) {
             return null;
@@ -222,7 +226,7 @@ class Why {
 
     changes(told) {
         return told.length > 0 && el("ul", {class: "changes", "aria-label": "What changed"},
-            told.map(change => el("li", {}, el("b", {}, `S${change.server}`), ` ${change.text}`)));
+            told.map(change => el("li", {}, el("b", {}, nameOf(change.server)), ` ${change.text}`)));
     }
 
     rule({server, name}) {
@@ -230,9 +234,10 @@ class Why {
         return el("li", {}, el("button", {
             type: "button",
             "data-key": `rule${server}${name}`,
+            title: rule.text,
             "aria-pressed": String(this.chosen.name === name && this.chosen.server === server),
             onclick: () => this.choose({server, name}),
-        }, el("b", {}, `S${server}`), el("span", {}, rule.text), el("cite", {}, rule.source)));
+        }, el("b", {}, nameOf(server)), el("span", {}, rule.text, " ", el("cite", {}, rule.source))));
     }
 
     code(method) {
@@ -240,7 +245,7 @@ class Why {
         const begin = this.isWhole ? 0 : method.begin;
         const end = this.isWhole ? lines.length - 1 : method.end;
         const indent = this.isWhole ? "" : /^\s*/.exec(lines[begin])[0];
-        const planted = this.source.plantedIn(type, this.play.core);
+        const planted = this.source.plantedIn(type, this.mistakes.find(this.play.mistake));
         const rows = lines.slice(begin, end + 1).map((line, i) => {
             const isMarked = method.isMarked(begin + i);
             return el(isMarked ? "mark" : "span", {class: `line${isMarked ? " marked" : ""}${planted.has(line) ? " wrong" : ""}`, data: {number: begin + i + 1}},

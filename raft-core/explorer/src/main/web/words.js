@@ -1,6 +1,13 @@
 /** Applied so often that another rule of the same step tells more. */
 const COMMON_RULES = new Set(["HIGHER_TERM", "SEND_ENTRIES", "FOLLOWER_MATCHES", "HEARTBEAT", "RESET_ELECTION_TIMER"]);
 
+/** The names of the servers that are shown, by their numbers, if they have any. */
+let serverNames = new Map();
+
+function nameOf(id) {
+    return serverNames.get(id) ?? `S${id}`;
+}
+
 /** How the page says things. */
 const ROLES = {
     FOLLOWER: "follower",
@@ -75,35 +82,50 @@ function fullName(message) {
 function spokenName(message) {
     const full = fullName(message);
     const short = shortName(message).replace("?", "");
-    return `${full.startsWith(short) ? "" : `${short}: `}${full}, from S${message.from} to S${message.to}, term ${message.term}`;
+    return `${full.startsWith(short) ? "" : `${short}: `}${full}, from ${nameOf(message.from)} to ${nameOf(message.to)}, term ${message.term}`;
 }
 
 /** What an action does, told before it happens. */
 function describe(action, view) {
     const [, letter, first, second] = /^(.)(\d+)(?:-(\d+))?$/.exec(action);
-    const server = `S${first}`;
+    const server = nameOf(first);
     const message = view.messages.find(sent => sent.number === Number(first));
-    const what = message ? `from S${message.from}: ${fullName(message)}` : "a message";
+    const what = message ? `from ${nameOf(message.from)}: ${fullName(message)}` : "a message";
     switch (letter) {
-        case "d": return `S${message?.to} receives ${what}`;
-        case "c": return `S${message?.to} receives a copy ${what}`;
-        case "l": return `Lost on the way to S${message?.to}, ${what}`;
+        case "d": return `${nameOf(message?.to)} receives ${what}`;
+        case "c": return `${nameOf(message?.to)} receives a copy ${what}`;
+        case "l": return `Lost on the way to ${nameOf(message?.to)}, ${what}`;
         case "t": return `The timer of ${server} runs out`;
         case "p": return `A client sends ${server} a command`;
         case "r": return `A client of ${server} wants to read`;
         case "x": return `${server} crashes`;
         case "s": return `${server} starts again`;
-        case "u": return `The connection between ${server} and S${second} is cut`;
-        case "j": return `${server} and S${second} are connected again`;
+        case "u": return `The connection between ${server} and ${nameOf(second)} is cut`;
+        case "j": return `${server} and ${nameOf(second)} are connected again`;
         case "z": return "Time passes";
         case "w": return `The disk of ${server} becomes slow`;
         case "f": return `The disk of ${server} finishes all writes`;
         case "k": return `${server} takes a snapshot and compacts its log`;
-        case "a": return `${server} is asked to add S${second}`;
-        case "e": return `${server} is asked to remove S${second}`;
-        case "h": return `${server} is asked to hand over to S${second}`;
+        case "a": return `${server} is asked to add ${nameOf(second)}`;
+        case "e": return `${server} is asked to remove ${nameOf(second)}`;
+        case "h": return `${server} is asked to hand over to ${nameOf(second)}`;
         default: return action;
     }
+}
+
+/** Explains a step that applies none of the named rules. */
+function withoutRule(before, after) {
+    const [{server, message}] = after.steps;
+    const votes = view => view.servers.find(({id}) => id === server)?.votes?.length;
+    if (votes(after) > votes(before)) {
+        return `${nameOf(server)} counts this answer, but has no majority yet.`;
+    } else if (message?.yes && message.kind === "AppendEntries") {
+        return "The answer shows that the follower is alive. It reports no new entries.";
+    } else if (message?.yes && message.kind.endsWith("Vote")) {
+        return `${nameOf(server)} is no longer waiting for this answer, and ignores it.`;
+    }
+    const isLeader = after.servers.some(({id, role}) => id === server && role === "LEADER");
+    return isLeader && !message ? "The leader has nothing to send yet." : "None of the paper's rules applies to this step.";
 }
 
 /** What is different on the servers, one sentence each. */
@@ -131,7 +153,7 @@ function changes(before, after) {
             tell(`${ROLES[old.role]} → ${ROLES[server.role]}`);
         }
         if (server.votedFor !== old.votedFor && server.votedFor !== 0) {
-            tell(`votes for ${server.votedFor === server.id ? "itself" : `S${server.votedFor}`}`);
+            tell(`votes for ${server.votedFor === server.id ? "itself" : nameOf(server.votedFor)}`);
         }
         const isNew = entry => !old.log.some(other => other.index === entry.index && other.term === entry.term);
         const isGone = entry => entry.index > server.snapshot
@@ -163,15 +185,15 @@ function newsOf(before, after) {
     const deletion = changes(before, after).find(({text}) => text.startsWith("deletes"));
     const answer = after.steps.find(step => step.answers.length > 0);
     if (after.broken) {
-        return `${after.broken.guarantee} is broken`;
+        return after.broken.guarantee ? `${after.broken.guarantee} is broken` : after.broken.what;
     } else if (leader) {
-        return `S${leader.id} leads term ${leader.term}`;
+        return `${nameOf(leader.id)} leads term ${leader.term}`;
     } else if (deletion) {
-        return `S${deletion.server} ${deletion.text}`;
+        return `${nameOf(deletion.server)} ${deletion.text}`;
     } else if (after.committed > before.committed) {
         return `The log is committed up to entry ${after.committed}`;
     }
-    return answer ? `S${answer.server} answers its client: ${plain(answer.answers[0])}` : "";
+    return answer ? `${nameOf(answer.server)} answers its client: ${plain(answer.answers[0])}` : "";
 }
 
 /** The server that leads since the step between two moments. */

@@ -278,7 +278,8 @@ public final class KvServer implements AutoCloseable {
             return StepObserver.NONE;
         }
         try {
-            return parts.add(TraceFile.open(file, MAX_TRACE_FILE_BYTES, new RequestText()));
+            return parts.add(TraceFile.open(file, MAX_TRACE_FILE_BYTES, new RequestText())
+                    .named(config.name()));
         } catch (IOException e) {
             throw new StartRefusedException("--trace-file " + file + ": cannot write it: " + FileTrouble.reason(e), e);
         }

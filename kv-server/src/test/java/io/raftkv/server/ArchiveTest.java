@@ -36,7 +36,7 @@ class ArchiveTest {
         for (var module : List.of("kv-server", "kv-client", "jepsen-lite", "raft-core")) {
             try (var scripts = Files.list(PROJECT.resolve(module).resolve("bin"))) {
                 assertThat(scripts.map(script -> PROJECT.relativize(script).toString())
-                                .filter(script -> !script.equals("raft-core/bin/explorer")))
+                                .filter(script -> !script.equals("kv-client/bin/.Recompile.java")))
                         .isSubsetOf(includes());
             }
         }

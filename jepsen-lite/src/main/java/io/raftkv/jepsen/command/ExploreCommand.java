@@ -3,6 +3,9 @@ package io.raftkv.jepsen.command;
 import io.raftkv.jepsen.explore.Bounds;
 import io.raftkv.jepsen.explore.Search;
 import io.raftkv.jepsen.explore.StateSpace;
+import io.raftkv.raft.node.Recording;
+import io.raftkv.raft.playback.ExplorerPage;
+import io.raftkv.raft.playback.RunRecording;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Objects;
@@ -130,7 +133,13 @@ final class ExploreCommand implements Callable<Integer> {
             out.printf("%4d. %s%n", i + 1, found.way().get(i));
         }
         if (!found.explorerRun().isEmpty()) {
-            out.println("To step through it, open the explorer (raft-core/bin/explorer), and add this to its address: #"
+            var heading = new Recording.Heading(
+                    "The shortest way to a broken guarantee",
+                    "",
+                    found.guarantee() + " is broken: " + found.what(),
+                    "");
+            out.println(ExplorerPage.offer(RunRecording.of(heading, found.explorerRun())));
+            out.println("To try other steps, open the explorer (raft-core/bin/explorer), and add this to its address: #"
                     + found.explorerRun());
         }
         return JepsenLite.VIOLATION;

@@ -51,6 +51,9 @@ public final class ServerRecording {
                 .filter(finding -> finding.check().equals(TestResult.Finding.GUARANTEES_OF_RAFT))
                 .forEach(broken -> notes.add(
                         new Trace.Event.Broken(when.to(), broken.verdict().explanation())));
+        if (notes.stream().noneMatch(Trace.Event.Broken.class::isInstance)) {
+            notes.add(new Trace.Event.Broken(when.centers().getLast(), found));
+        }
         return retelling.recording(when.from(), when.to(), heading, notes);
     }
 

@@ -16,9 +16,10 @@ import java.util.function.LongSupplier;
  * fails. The same check must fail, in one of the same ways. That check is the last one violated in the whole run, which
  * is the check of the clients' history if that fails at all. Any other failure does not count.
  *
- * <p>Operations are removed first. A long run has many kinds of failures. With fewer operations, those that depend on
- * chance disappear, such as one that needs a message to take a millisecond longer. A run that was shortened first might
- * have no others. Everything that remains keeps its time: a fault at 12 s still happens at 12 s.
+ * <p>Faults are removed first: they are few and explain the most, and trying the many operations can use up all the time.
+ * The exception is a run that also fails without any fault. That failure depends on chance, such as a message that takes a
+ * millisecond longer, and needs many operations. There the operations are removed first, which leaves the failure that a
+ * fault explains. Everything that remains keeps its time: a fault at 12 s still happens at 12 s.
  *
  * <p>For one thread.
  */
@@ -81,6 +82,10 @@ public final class Shrinker {
     /** Makes the run as small as possible in the available time. */
     public Shrunk shrink() {
         began = clock.getAsLong();
+        stillFails(smallest.operations(Operations.only(List.of()))); // if so, all further runs are fast
+        if (needsFaults()) {
+            fewerFaults();
+        }
         Plan before;
         do {
             before = smallest;
@@ -91,6 +96,14 @@ public final class Shrinker {
             fewerNodes();
         } while (!smallest.equals(before) && !isOutOfTime());
         return shrunk(isOutOfTime() ? Shrunk.Ending.OUT_OF_TIME : Shrunk.Ending.NOTHING_LEFT_OUT);
+    }
+
+    private boolean needsFaults() {
+        if (isOutOfTime() || smallest.schedule().steps().isEmpty()) {
+            return false;
+        }
+        runs++;
+        return !failsAlike(world.apply(smallest.steps(List.of())));
     }
 
     private void shorter() {

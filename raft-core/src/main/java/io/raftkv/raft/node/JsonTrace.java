@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>When a node starts, its line has no input and no rules, an empty {@code before}, and in {@code after} all fields of
- * {@link ServerState} and the {@code terms} of {@link StepObserver.Start}.
+ * {@link ServerState} and the {@code terms} of {@link StepObserver.Start}. A {@link TraceFile} can add the server's
+ * {@code name}.
  *
  * <p>A record, such as an input or a message, is an object: {@code kind} is its name without the package, such as
  * {@code AppendEntriesResponse.Accepted}, and the other fields are its components. An enum constant is written as its
@@ -83,11 +84,18 @@ public final class JsonTrace implements StepObserver {
     }
 
     static String lineOf(Start start) {
+        return lineOf(start, "");
+    }
+
+    static String lineOf(Start start, String name) {
         var after = Json.components(start.state());
         after.put("terms", start.terms());
         var fields = begin(start.server(), start.now(), null, new Effects());
         fields.put("before", Map.of());
         fields.put("after", after);
+        if (!name.isEmpty()) {
+            fields.put("name", name);
+        }
         return Json.line(fields);
     }
 

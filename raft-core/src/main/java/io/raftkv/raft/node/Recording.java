@@ -1,6 +1,7 @@
 package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PeerProgress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
  * <ul>
  *   <li>each start and each step of a server, as a {@link JsonTrace} writes it;
  *   <li>{@code ran}: the methods that ran in the step before it, each a {@link Ran};
+ *   <li>{@code progress}: what a leader knows about its followers after the step before it;
  *   <li>{@code suspect}: why the step before it is the first that went wrong;
  *   <li>{@code stopped}: how the server {@code server} ended;
  *   <li>{@code happened}: what else happened at the server {@code server};
@@ -21,7 +23,7 @@ import java.util.TreeMap;
  *   <li>{@code servers}: ids of the servers that take part from now on. An empty list begins another run;
  *   <li>{@code said}: a comment for the reader;
  *   <li>{@code confirmed}: something that was checked and is true;
- *   <li>{@code broken}: a guarantee that was violated;
+ *   <li>{@code broken}: a guarantee that was violated, or with {@code failed} the reason why the run ends early;
  *   <li>{@code summary}: the following events are shown as one, with this text, until a {@code summary} without text.
  * </ul>
  *
@@ -86,6 +88,11 @@ public final class Recording {
         text.append(Json.line(Map.of("ran", methods)));
     }
 
+    /** The server of the last step has this nextIndex and matchIndex for each follower afterwards. */
+    public void progress(List<PeerProgress> followers) {
+        text.append(Json.line(Map.of("progress", followers)));
+    }
+
     /** The last step is the first that went wrong. The explorer opens at this step and shows {@code why}. */
     public void suspect(String why) {
         text.append(Json.line(Map.of("suspect", why)));
@@ -109,6 +116,11 @@ public final class Recording {
     /** A guarantee was violated; {@code what} begins with its name and a colon. */
     public void broken(long now, String what) {
         text.append(Json.line(fields(now, Map.of("broken", what))));
+    }
+
+    /** The run ends here, because a check has failed or a server has thrown an exception. */
+    public void failed(String why) {
+        text.append(Json.line(new TreeMap<>(Map.of("broken", why, "failed", true))));
     }
 
     /** Fields in an order that never changes, so that equal recordings have equal texts. */

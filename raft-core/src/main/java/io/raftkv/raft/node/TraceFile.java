@@ -29,6 +29,7 @@ public final class TraceFile implements StepObserver, AutoCloseable {
     private final long maxBytes;
     private final CommandText commands;
     private OutputStream out = OutputStream.nullOutputStream();
+    private String name = "";
     private long written;
     private boolean ended;
 
@@ -61,6 +62,12 @@ public final class TraceFile implements StepObserver, AutoCloseable {
         return trace;
     }
 
+    /** Sets the name under which the explorer shows the server, and returns this trace. Call it before the node starts. */
+    public TraceFile named(String name) {
+        this.name = name;
+        return this;
+    }
+
     private void beginFile() throws IOException {
         out.close();
         if (Files.exists(file)) {
@@ -79,7 +86,7 @@ public final class TraceFile implements StepObserver, AutoCloseable {
     public void started(Start start) {
         write(
                 start.server(),
-                JsonTrace.lineOf(new Start(start.server(), System.nanoTime(), start.state(), start.terms())));
+                JsonTrace.lineOf(new Start(start.server(), System.nanoTime(), start.state(), start.terms()), name));
     }
 
     @Override

@@ -8,6 +8,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ public final class ExplorerPage {
             "dom",
             "words",
             "recorded",
+            "audit",
             "recording",
             "files",
             "play",
@@ -37,6 +40,7 @@ public final class ExplorerPage {
             "why",
             "lessons",
             "recorded-lessons",
+            "solution",
             "lesson",
             "timeline",
             "main");
@@ -73,6 +77,17 @@ public final class ExplorerPage {
     public static String of(String recording, Code code) {
         String core = "var raftCores = {\"\": {rules: () => %s}};".formatted(json(json(rules())));
         return of(core, List.of(), Map.of("", recording), code);
+    }
+
+    /** Writes the page of a failed run to a temporary file. Returns a line that says where it is, or why it is missing. */
+    public static String offer(String recording) {
+        try {
+            Path page = Files.writeString(Files.createTempFile("raft-failure-", ".html"), of(recording));
+            return "Step through it beside the code that ran: " + page.toUri();
+        } catch (IOException e) {
+            return "cannot write the page of this run to " + e.getMessage()
+                    + "; check the directory for temporary files";
+        }
     }
 
     /**

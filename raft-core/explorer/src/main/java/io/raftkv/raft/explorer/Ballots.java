@@ -2,7 +2,9 @@ package io.raftkv.raft.explorer;
 
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.PreVoteResponse;
+import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RequestVoteResponse;
+import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.core.Rule;
 import io.raftkv.raft.world.Step;
 import java.util.HashMap;
@@ -15,7 +17,8 @@ final class Ballots {
 
     private final Map<Long, Set<Long>> votes = new HashMap<>();
 
-    void note(Step step) {
+    /** Notes a step of {@code raft}. Late answers to an earlier election or to its pre-vote do not count. */
+    void note(Step step, Raft raft) {
         boolean isNewElection = step.effects().rules().contains(Rule.ASK_BEFORE_ELECTION)
                 || step.effects().rules().contains(Rule.START_ELECTION);
         if (isNewElection) {
@@ -23,10 +26,13 @@ final class Ballots {
             return;
         }
         for (Input input : step.inputs()) {
-            if (input instanceof Input.MessageReceived(RequestVoteResponse response) && response.voteGranted()) {
-                of(step.server()).add(response.from());
-            } else if (input instanceof Input.MessageReceived(PreVoteResponse response) && response.voteGranted()) {
-                of(step.server()).add(response.from());
+            if (input instanceof Input.MessageReceived(var message) && message.term() == raft.currentTerm()) {
+                boolean isVote = raft.role() == RoleName.CANDIDATE
+                        ? message instanceof RequestVoteResponse vote && vote.voteGranted()
+                        : message instanceof PreVoteResponse promise && promise.voteGranted();
+                if (isVote) {
+                    of(step.server()).add(message.from());
+                }
             }
         }
     }

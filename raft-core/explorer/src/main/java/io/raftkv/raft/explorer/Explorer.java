@@ -1,5 +1,6 @@
 package io.raftkv.raft.explorer;
 
+import io.raftkv.raft.core.RaftConfig.Elections;
 import io.raftkv.raft.core.Rule;
 import io.raftkv.raft.world.Action;
 import io.raftkv.raft.world.GuaranteeBroken;
@@ -21,12 +22,16 @@ public final class Explorer {
 
     /** A cluster of {@code size} servers that have never run. */
     public Explorer(int size) {
-        this.run = new Run(size, this::note);
+        this(size, Elections.WITH_PRE_VOTE);
+    }
+
+    Explorer(int size, Elections elections) {
+        this.run = new Run(size, elections, this::note);
     }
 
     private void note(Step step) {
         steps.add(step);
-        ballots.note(step);
+        ballots.note(step, run.world().server(step.server()).raft());
     }
 
     /**
@@ -43,6 +48,8 @@ public final class Explorer {
         } catch (IllegalStateException e) {
             String what = e instanceof GuaranteeBroken broken ? broken.what() : String.valueOf(e.getMessage());
             return see(Map.of("guarantee", GuaranteeBroken.nameOf(e), "what", what));
+        } catch (RuntimeException e) {
+            return see(Map.of("guarantee", "", "what", "The core has thrown an exception: " + e.getMessage()));
         }
     }
 
@@ -68,8 +75,10 @@ public final class Explorer {
     }
 
     /** A short run that breaks the same guarantee as this one. Runs are texts of actions, separated by dots. */
-    public static String shorten(int size, String actions) {
-        return Shortening.of(size, parse(actions)).stream().map(Action::text).collect(Collectors.joining("."));
+    public static String shorten(int size, Elections elections, String actions) {
+        return Shortening.of(() -> new Run(size, elections, step -> {}), parse(actions)).stream()
+                .map(Action::text)
+                .collect(Collectors.joining("."));
     }
 
     /** Without {@code String.split}, which would add all of the regular expressions to the page. */

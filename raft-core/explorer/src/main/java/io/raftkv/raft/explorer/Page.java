@@ -1,5 +1,6 @@
 package io.raftkv.raft.explorer;
 
+import io.raftkv.raft.core.RaftConfig.Elections;
 import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 
@@ -7,13 +8,22 @@ import org.teavm.jso.JSExport;
 public final class Page {
 
     private static @Nullable Explorer explorer;
+    private static Elections elections = Elections.WITH_PRE_VOTE;
+    private static String planted = "";
 
     private Page() {}
 
-    /** Begins a run, and returns what there is to see. */
+    /** Whether the current run has this mistake. The core of the page asks in each method that a mistake changes. */
+    public static boolean isPlanted(String mistake) {
+        return planted.equals(mistake);
+    }
+
+    /** Begins a run and returns its first view. {@code mistake} is empty for none; {@code election} names an {@link Elections}. */
     @JSExport
-    public static String begin(int size) {
-        explorer = new Explorer(size);
+    public static String begin(int size, String election, String mistake) {
+        elections = Elections.valueOf(election);
+        planted = mistake;
+        explorer = new Explorer(size, elections);
         return explorer.see();
     }
 
@@ -39,7 +49,7 @@ public final class Page {
     /** A short run that breaks the same guarantee: see {@link Explorer#shorten}. */
     @JSExport
     public static String shorten(int size, String actions) {
-        return Explorer.shorten(size, actions);
+        return Explorer.shorten(size, elections, actions);
     }
 
     /** All rules: see {@link Explorer#rules}. */

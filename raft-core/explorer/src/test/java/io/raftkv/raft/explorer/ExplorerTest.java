@@ -28,6 +28,12 @@ class ExplorerTest {
     }
 
     @Test
+    void lateAnswerToAPreVoteIsNotAVote() {
+        explorer.repeat("t2.d1.d2.d4");
+        assertThat(explorer.act("d5")).contains("\"role\":\"CANDIDATE\"", "\"votes\":[2]");
+    }
+
+    @Test
     void pageSeesMessagesWithThePapersFieldNames() {
         assertThat(explorer.act("t2"))
                 .contains("\"kind\":\"PreVote\",\"number\":1", "\"fields\":{\"lastLogIndex\":0,\"lastLogTerm\":0}");

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The page in a browser. These tests need Debian's {@code chromium} and the page that {@code raft-core/bin/explorer --print
- * --mistakes} builds, and run only with {@code -Draftkv.explorer.page=true}.
+ * The page in a browser. These tests need Debian's {@code chromium} and the page that {@code raft-core/bin/explorer --print}
+ * builds, and run only with {@code -Draftkv.explorer.page=true}.
  */
 @EnabledIfSystemProperty(named = "raftkv.explorer.page", matches = "true")
 class PageTest {
@@ -152,7 +152,7 @@ class PageTest {
     @ParameterizedTest
     @MethodSource("mistakes")
     void brokenRuleLeadsToABrokenGuarantee(Mistake mistake) throws IOException {
-        browser.evaluate("open({size: 3, mistake: '" + mistake.id() + "', actions: []}, 0).then(() => '')");
+        browser.evaluate("open({size: '3', mistake: '" + mistake.id() + "', actions: []}, 0)");
         assertThat(text("#why h2")).isEqualToIgnoringCase(mistake.title().replaceAll(" \\(.*\\)$", ""));
         click("[data-key=example]");
         browser.press("End", 35);
@@ -176,6 +176,115 @@ class PageTest {
                     }
                     return unsolved.join();
                 })()""")).isEmpty();
+    }
+
+    @Test
+    void showMeReachesEachGoalWhateverTheReaderDidBefore() throws IOException {
+        assertThat(browser.evaluate("""
+                (async () => {
+                    const unsolved = [];
+                    for (const {id, solution} of LESSONS.filter(lesson => !lesson.isRecorded)) {
+                        for (const before of [[], ["t1", "p2"], [...solution.split(".").slice(0, 2), "x1", "x3"]]) {
+                            await openLesson(id);
+                            before.forEach(action => play.act(action));
+                            for (let clicks = 0; clicks < 100 && !lesson.isDone; clicks++) {
+                                document.querySelector("[data-key=show]").click();
+                            }
+                            unsolved.push(...lesson.isDone ? [] : [`${id} after ${before}`]);
+                        }
+                    }
+                    return unsolved.join();
+                })()""")).isEmpty();
+    }
+
+    @Test
+    void showMeKeepsTheReadersStepsIfTheyLeadToTheGoal() throws IOException {
+        browser.open(PAGE + "#3p.t2.d2&first-election");
+        click("[data-key=show]");
+        assertThat(run()).startsWith("#3p.t2.d2.d");
+    }
+
+    @Test
+    void hintForFigure8WorksIfFollowedLiterally() throws IOException {
+        browser.open(PAGE + "#&figure-8");
+        click("[data-key=hint]");
+        assertInView("hint", ".hint li", "[data-key=show]");
+        browser.evaluate("""
+                const oldest = letter => play.act(letter + play.view.messages[0].number);
+                const until = (id, holds) => { while (!holds(serverIn(play.view, id))) oldest("d"); };
+                const acts = text => text.split(" ").forEach(action =>
+                    action === "all" ? play.deliverAll() : action === "lose" ? oldest("l") : play.act(action));
+                acts("p2 lose lose x2 t3");
+                until(3, server => server.role === "LEADER");
+                acts("lose x3 s2 t2 all t2");
+                until(1, server => server.log.at(-1).type === "COMMAND");
+                acts("x2 s3 t3 all t3 all");""");
+        assertThat(text("#task")).contains("Done.");
+    }
+
+    @Test
+    void firstLessonIsThePapersElectionAndItsAnswerLeavesTheCodeInView() throws IOException {
+        browser.open(PAGE + "#&first-election");
+        click("[data-key=timer2]");
+        click(".token[data-to='1']");
+        click("[data-key=option0]");
+        assertThat(text("#task")).contains("Right. The answer is “Start a new term and request votes”");
+        assertThat(text(".server[data-role=CANDIDATE]")).contains("1 of 3 votes", "1 on the way");
+        assertInView("answered", "#task details", "#why h2", ".marked");
+    }
+
+    @Test
+    void heartbeatResetsTheTimerAndTheLeaderShowsItsIndexes() throws IOException {
+        browser.open(PAGE + "#&normal-replication");
+        click("[data-key=timer2]");
+        click(".token[data-to='1']");
+        assertThat(text(".source")).contains("RESET_ELECTION_TIMER");
+        assertThat(text(".progress")).isEqualTo("S1S3nextIndex22matchIndex11");
+        assertInView("heartbeat", ".progress", ".marked", ".legend");
+    }
+
+    @Test
+    void columnsStayWhenRolesChangeAndTheLegendHasAllSigns() throws IOException {
+        String column = "document.querySelector('#logs td').offsetLeft";
+        String before = browser.evaluate(column);
+        click("[data-key=timer2]");
+        assertThat(browser.evaluate(column)).isEqualTo(before);
+        assertThat(text(".legend")).contains("⚙", "–");
+    }
+
+    @Test
+    void controlsCanBeTappedOnAPhone() throws IOException {
+        browser.resize(375, 667);
+        assertInView("phone", "#beginning");
+        browser.open(PAGE + "#5.t2");
+        click("[data-key=all]");
+        assertInView("phone-leader", ".progress", "[data-key=more2]");
+    }
+
+    @Test
+    void tracesShowTheNamesOfServersAndWhereOneEnds() throws IOException {
+        browser.evaluate(HELPERS + """
+                embedded('snapshot-for-a-slow-follower').then(text => dropFiles([3, 1, 2].map(server => new File([
+                    trace(text, server).replace("{", `{"name":"n${server}",`),
+                    server > 1 ? `\\n{"server":${server},"now":1e12,"input":null,"rules":[],"effects":{},"after":{}}` : "",
+                ], "trace"))))""");
+        awaitRecording();
+        browser.press("ArrowRight", 39);
+        assertThat(text("#why h2")).isEqualTo("The timer of n1 runs out");
+        assertThat(text("#network") + text("#logs")).doesNotContainPattern("S\\d");
+        browser.press("End", 35);
+        assertThat(text(".server[data-role=DOWN] h2")).startsWith("n1");
+    }
+
+    @Test
+    void failureOpensAtTheFirstStepThatBreaksARule() throws IOException {
+        String failing = "(await embedded('snapshot-for-a-slow-follower') + JSON.stringify({broken: 'later'}))";
+        drop("correct.json", failing);
+        assertThat(text(".broken p")).isEqualTo("later");
+        openPage();
+        drop("wrong.json", failing + ".replace(/(.prevLog.:[^}]*.index.:1,.term.):1/g, '$1:7')");
+        assertThat(text(".suspect p")).contains("follows entry 1 of term 7, but its own entry 1 has term 1");
+        assertThat(text(".source")).contains("onAppendEntries");
     }
 
     @Test
@@ -394,7 +503,7 @@ class PageTest {
             String hash = browser.evaluate("""
                     (() => {
                         const core = raftCores[""];
-                        core.begin(%d);
+                        core.begin(%d, "WITH_PRE_VOTE", "");
                         let hash = 0;
                         for (const action of "%s".split(".")) {
                             for (const unit of core.act(action)) {

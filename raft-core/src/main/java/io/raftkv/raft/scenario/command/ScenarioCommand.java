@@ -3,6 +3,7 @@ package io.raftkv.raft.scenario.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftkv.raft.node.JsonTrace;
+import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.scenario.Audience;
 import io.raftkv.raft.scenario.Event;
 import io.raftkv.raft.scenario.Scenario;
@@ -115,9 +116,16 @@ public final class ScenarioCommand {
                     outcome.isEmpty() ? "✓" : "✗",
                     lesson.name(),
                     outcome.isEmpty() ? lesson.title() : outcome);
+            if (failures == 1 && !outcome.isEmpty()) {
+                out.println("   " + pageOf(scenario, seed));
+            }
         }
         out.printf(Locale.ROOT, "%n%d scenarios, %d failed, seed %d%n", scenarios.size(), failures, seed);
         return failures == 0 ? WELL : FAILED;
+    }
+
+    private static String pageOf(Scenario failing, long seed) {
+        return ExplorerPage.offer(ScenarioRecording.of(failing, seed, failure -> {}));
     }
 
     /** The reason for the failure, empty if the scenario succeeded. */
@@ -166,6 +174,7 @@ public final class ScenarioCommand {
         } catch (RuntimeException | Error e) {
             out.flush();
             err.println("✗ " + scenario.lesson().name() + " with seed " + line.seed() + ": " + e.getMessage());
+            err.println(pageOf(scenario, line.seed()));
             return FAILED;
         }
     }

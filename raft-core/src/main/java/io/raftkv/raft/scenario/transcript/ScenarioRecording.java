@@ -9,6 +9,7 @@ import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.Stage;
 import io.raftkv.raft.scenario.View;
 import io.raftkv.raft.sim.Parcel;
+import java.util.function.Consumer;
 
 /** Records a scenario for the explorer. */
 public final class ScenarioRecording implements Audience {
@@ -28,6 +29,18 @@ public final class ScenarioRecording implements Audience {
     public static String of(Scenario scenario, long seed) {
         var audience = new ScenarioRecording(scenario.lesson());
         Stage.play(scenario, seed, audience);
+        return audience.recording.toString();
+    }
+
+    /** The same for a scenario that may fail. Its recording then ends with the failure, which {@code failed} receives. */
+    public static String of(Scenario scenario, long seed, Consumer<Throwable> failed) {
+        var audience = new ScenarioRecording(scenario.lesson());
+        try {
+            Stage.play(scenario, seed, audience);
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            audience.recording.failed(e.getMessage() == null ? e.toString() : e.getMessage());
+            failed.accept(e);
+        }
         return audience.recording.toString();
     }
 

@@ -10,7 +10,11 @@ import io.raftkv.raft.scenario.script.FirstElection;
 import io.raftkv.raft.scenario.transcript.Paint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +83,15 @@ class ScenarioCommandTest {
     void failureIsToldWithTheSeed() {
         assertThat(run("wrong-claim", "--seed", "5")).isEqualTo(1);
         assertThat(complaint()).contains("wrong-claim with seed 5", "not true: S1 runs");
+    }
+
+    @Test
+    void failureComesWithAPageThatHasTheSource() throws IOException {
+        run("wrong-claim");
+        Path page = Path.of(
+                URI.create(complaint().substring(complaint().indexOf("file:")).strip()));
+        assertThat(page).content(UTF_8).contains("final class Follower");
+        Files.delete(page);
     }
 
     @Test

@@ -1,23 +1,25 @@
 package io.raftkv.raft.explorer.build;
 
-import io.raftkv.raft.explorer.Json;
+import io.raftkv.raft.mistake.ChangedClasses;
 import io.raftkv.raft.mistake.Mistake;
 import io.raftkv.raft.mistake.Mistakes;
 import io.raftkv.raft.mistake.Replacement;
 import io.raftkv.raft.playback.ExplorerPage;
+import io.raftkv.raft.scenario.script.Catalogue;
+import io.raftkv.raft.scenario.transcript.ScenarioRecording;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Builds the page: one file that holds the core as JavaScript, the core's source, and the page's own scripts and styles.
- * Beside it, it puts a file for each core with a planted mistake, which the page loads when the reader wants to break a
- * rule.
+ * The core contains the mistakes that the reader can switch on. A core that somebody has changed gets a page, too,
+ * however wrong it is.
  */
 public final class PageBuild {
 
@@ -28,45 +30,77 @@ public final class PageBuild {
             "new TreeMap<>(addresses)");
 
     private final Path module;
-    private final Path output;
-    private final ScriptCompiler compiler;
+    private final Path project;
 
     PageBuild(Path module) {
         this.module = module;
-        this.output = module.resolve("target/page");
-        this.compiler = new ScriptCompiler(module);
+        this.project = module.resolve("../..");
     }
 
-    /** The arguments are the directory of this module, and either {@code page} or the ids of mistakes. */
+    /** The argument is the directory of this module. */
     public static void main(String[] arguments) throws IOException {
-        var build = new PageBuild(Path.of(arguments[0]));
-        List<String> what = List.of(arguments).subList(1, arguments.length);
-        if (what.equals(List.of("page"))) {
-            build.page();
-            return;
-        }
-        for (Mistake mistake : shown()) {
-            if (what.isEmpty() || what.contains(mistake.id())) {
-                build.mistake(mistake);
-            }
-        }
+        Path module = Path.of(arguments[0]);
+        write(module.resolve("target/page/explorer.html"), new PageBuild(module).page(RecordedLessons.texts()));
     }
 
-    /** The mistakes that the page can show. */
-    private static List<Mistake> shown() {
-        return Mistakes.ALL.stream()
+    String page(Map<String, String> recordings) throws IOException {
+        var code = code();
+        List<Mistake> mistakes = plantable(Mistakes.ALL.stream()
                 .filter(mistake -> !mistake.example().isEmpty())
-                .toList();
+                .toList());
+        var changes = new ArrayList<>(PlantedCore.changes(project, mistakes));
+        if (FOR_BROWSERS.source(project).contains(FOR_BROWSERS.oldText())) {
+            changes.add(FOR_BROWSERS);
+        }
+        String core;
+        try {
+            core = new ScriptCompiler(module).compile(changes);
+        } catch (ScriptCompiler.NotForBrowsers e) {
+            System.err.println("explorer: the page can only play recordings, because browsers cannot run this core: "
+                    + e.getMessage());
+            return ExplorerPage.of(
+                    ScenarioRecording.of(Catalogue.scenarios().getFirst(), 1, failure -> {}),
+                    new ExplorerPage.Code(code.whose() + ", which browsers cannot run", code.sources()));
+        }
+        return ExplorerPage.of(core, mistakes.stream().map(PageBuild::view).toList(), recordings, code);
     }
 
-    private void page() throws IOException {
-        List<?> mistakes = shown().stream().map(PageBuild::view).toList();
-        write(output.resolve("explorer.html"), ExplorerPage.of(core(), mistakes, RecordedLessons.texts()));
+    /** The mistakes that fit the core as it is now. */
+    List<Mistake> plantable(List<Mistake> mistakes) throws IOException {
+        try {
+            var unused = new ChangedClasses(project, PlantedCore.changes(project, mistakes));
+            return mistakes;
+        } catch (IllegalStateException e) {
+            if (mistakes.size() == 1) {
+                System.err.println("explorer: the mistake "
+                        + mistakes.getFirst().id() + " does not fit this core and is left out");
+                return List.of();
+            }
+            var fitting = new ArrayList<>(plantable(mistakes.subList(0, mistakes.size() / 2)));
+            fitting.addAll(plantable(mistakes.subList(mistakes.size() / 2, mistakes.size())));
+            return fitting;
+        }
     }
 
-    /** The script of the correct core. */
-    String core() throws IOException {
-        return compiler.compile("", changes(List.of()));
+    private ExplorerPage.Code code() {
+        var code = ExplorerPage.Code.ofThisBuild();
+        String commit = git("log", "-1", "--format=%h", ".");
+        String changed =
+                git("diff", "--name-only", "--relative", "HEAD", "--", "*.java").replace("\n", ", ");
+        String whose = changed.isEmpty() ? "the code of commit " + commit : "your code (changed: " + changed + ")";
+        return commit.isEmpty() ? code : new ExplorerPage.Code(whose, code.sources());
+    }
+
+    /** What git prints in the directory of the core; empty without git or a repository. */
+    private String git(String... arguments) {
+        var git = new ProcessBuilder("git").redirectError(ProcessBuilder.Redirect.DISCARD);
+        git.directory(module.resolve("../src/main/java/io/raftkv/raft/core").toFile());
+        git.command().addAll(List.of(arguments));
+        try (var output = git.start().getInputStream()) {
+            return new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            return "";
+        }
     }
 
     private static Map<String, Object> view(Mistake mistake) {
@@ -88,25 +122,6 @@ public final class PageBuild {
 
     private static String simpleName(String type) {
         return type.substring(type.lastIndexOf('.') + 1);
-    }
-
-    private void mistake(Mistake mistake) throws IOException {
-        write(output.resolve("mistakes").resolve(mistake.id() + ".js"), core(mistake));
-    }
-
-    /** The script of a core with a mistake, and its changed sources. */
-    String core(Mistake mistake) throws IOException {
-        Map<String, String> sources = new TreeMap<>();
-        for (Replacement change : mistake.changes()) {
-            String source = sources.getOrDefault(simpleName(change.type()), change.source(module.resolve("../..")));
-            sources.put(simpleName(change.type()), change.applyTo(source));
-        }
-        return compiler.compile(mistake.id(), changes(mistake.changes()))
-                + "raftCores[\"%s\"].sources = %s;\n".formatted(mistake.id(), Json.write(sources));
-    }
-
-    private static List<Replacement> changes(List<Replacement> changes) {
-        return Stream.concat(Stream.of(FOR_BROWSERS), changes.stream()).toList();
     }
 
     /** Writes a file so that a browser never sees half of it. */

@@ -35,7 +35,13 @@ final class RecordedLessons {
         for (Scenario scenario : Catalogue.scenarios()) {
             String name = scenario.lesson().name();
             if (NAMES.contains(name)) {
-                texts.put(name, ScenarioRecording.of(scenario, SEED));
+                texts.put(
+                        name,
+                        ScenarioRecording.of(
+                                scenario,
+                                SEED,
+                                failure -> System.err.println(
+                                        "explorer: this core fails the lesson " + name + "; the page shows how")));
             }
         }
         return texts;

@@ -30,6 +30,15 @@ import org.teavm.vm.TeaVMOptimizationLevel;
 /** Compiles {@link Page}, and all that it uses, to JavaScript. What was compiled is kept until the sources change. */
 final class ScriptCompiler {
 
+    /** Thrown if the core uses something that TeaVM does not have. */
+    static final class NotForBrowsers extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NotForBrowsers(String problem) {
+            super(problem);
+        }
+    }
+
     private final Path module;
     private final Path work;
 
@@ -42,12 +51,11 @@ final class ScriptCompiler {
     /**
      * Compiles the classes of this program's class path.
      *
-     * @param name of the core that is compiled
      * @param changes of the sources
-     * @return a script that adds what {@link Page} exports to the object {@code raftCores}, as {@code name}
+     * @return a script that adds what {@link Page} exports to the object {@code raftCores}
      */
-    String compile(String name, List<Replacement> changes) throws IOException {
-        Path kept = work.resolve("core-" + name + ".js");
+    String compile(List<Replacement> changes) throws IOException {
+        Path kept = work.resolve("kept.js");
         String firstLine = "// " + fingerprint(changes) + "\n";
         if (Files.exists(kept)) {
             String script = Files.readString(kept);
@@ -55,7 +63,7 @@ final class ScriptCompiler {
                 return script.substring(firstLine.length());
             }
         }
-        String script = compileNow(name, new ChangedClasses(module.resolve("../.."), changes).bytes());
+        String script = compileNow(new ChangedClasses(module.resolve("../.."), changes).bytes());
         Files.writeString(kept, firstLine + script);
         return script;
     }
@@ -88,7 +96,7 @@ final class ScriptCompiler {
         }
     }
 
-    private String compileNow(String name, Map<String, byte[]> changed) throws IOException {
+    private String compileNow(Map<String, byte[]> changed) throws IOException {
         Path classes = Files.createTempDirectory(Files.createDirectories(work), "classes");
         for (var type : changed.entrySet()) {
             Path file = classes.resolve(type.getKey().replace('.', '/') + ".class");
@@ -122,26 +130,27 @@ final class ScriptCompiler {
         }
         return """
                 var raftCores = raftCores || {};
-                raftCores["%s"] = (function () {
+                raftCores[""] = (function () {
                     var module = {exports: {}}, exports = module.exports;
                 %s
                     return module.exports;
                 })();
-                """.formatted(name, Files.readString(work.resolve("core.js")));
+                """.formatted(Files.readString(work.resolve("core.js")));
     }
 
     private static void check(BuildResult result) throws IOException {
         List<Problem> problems = result.getProblems().getSevereProblems();
         if (!problems.isEmpty()) {
-            throw new IOException("the core could not be compiled to JavaScript: "
-                    + String.join(
-                            "\n", problems.stream().map(ScriptCompiler::text).toList()));
+            throw new NotForBrowsers(text(problems.getFirst()));
         }
     }
 
     private static String text(Problem problem) {
         var text = new DefaultProblemTextConsumer();
         problem.render(text);
-        return text.getText() + " at " + problem.getLocation();
+        return text.getText()
+                + (problem.getLocation() == null
+                        ? ""
+                        : " in " + problem.getLocation().getMethod());
     }
 }

@@ -4,36 +4,45 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.mistake.Mistake;
 import io.raftkv.raft.mistake.Mistakes;
+import io.raftkv.raft.mistake.Replacement;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * The core can be compiled for browsers. That takes some processor time, and none if nothing has changed since the last time.
- * {@code .ci/run} compiles these two, and the nightly run a core with each mistake.
+ * The core can be compiled for browsers, with all mistakes. {@code .ci/run} runs these tests, and the archive then reuses the
+ * compiled core.
  */
 @EnabledIfSystemProperty(
         named = "raftkv.explorer.build",
         matches = "true",
-        disabledReason = "takes 40 s of a processor")
+        disabledReason = "takes 20 s of a processor")
 class PageBuildTest {
-
-    /** Two mistakes in one core, which costs half as much as two cores. */
-    private static final Mistake TWO_MISTAKES = new Mistake(
-            "two-mistakes",
-            "",
-            Stream.of(Mistakes.VOTES_FOR_OLD_LOG, Mistakes.OLD_TERM_COMMIT)
-                    .flatMap(mistake -> mistake.changes().stream())
-                    .toList(),
-            "");
 
     private final PageBuild build = new PageBuild(Path.of(""));
 
     @Test
-    void coreIsCompiledForBrowsersAsItIsAndWithMistakes() throws IOException {
-        assertThat(build.core()).contains("raftCores[\"\"]");
-        assertThat(build.core(TWO_MISTAKES)).contains("raftCores[\"two-mistakes\"].sources");
+    void pageHasTheCoreWithEveryMistakeThatHasAnExample() throws IOException {
+        String page = build.page(Map.of());
+        assertThat(Mistakes.ALL)
+                .filteredOn(mistake -> !mistake.example().isEmpty())
+                .allMatch(mistake -> page.contains("\"id\":\"" + mistake.id() + "\""));
+    }
+
+    @Test
+    void mistakesThatDoNotFitAChangedCoreAreLeftOut() throws IOException {
+        var mistakes = List.of(
+                mistake("no such text", ""),
+                Mistakes.OLD_TERM_COMMIT,
+                mistake("leader = sender;", "noSuchField = sender;"),
+                mistake("private long leader;", "private long leader = 1;"));
+        assertThat(build.plantable(mistakes)).containsExactly(Mistakes.OLD_TERM_COMMIT);
+    }
+
+    private static Mistake mistake(String correct, String wrong) {
+        return new Mistake("unfit", "", List.of(Replacement.ofCore("core.Follower", correct, wrong)), "");
     }
 }
