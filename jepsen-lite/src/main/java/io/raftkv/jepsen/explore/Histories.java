@@ -88,7 +88,7 @@ final class Histories {
         } else if (now.isLeader()) {
             for (LogEntry entry : before.log()) {
                 if (!log.contains(entry)) {
-                    figure3.leaderDeletes(now.self(), now.term(), entry.index());
+                    figure3.deletes(now.self(), now.term(), entry.index());
                 }
             }
         }

@@ -81,7 +81,7 @@ public final class Guarantees {
                     ? Math.min(seen.lastIndex, log.lastIndex())
                     : commonPrefix(seen, log);
             if (leads && seen.leaderOfTerm == term && common < seen.lastIndex) {
-                figure3.leaderDeletes(server, term, common + 1);
+                figure3.deletes(server, term, common + 1);
             }
             reportEntries(server, log, common + 1);
             seen.termRuns = termRuns;

@@ -60,9 +60,9 @@ final class Checks {
             if (write instanceof Effects.Write.Append(var appended)) {
                 appended.forEach(entry -> checkStored(server, entry));
             } else if (stillLeads && write instanceof Effects.Write.Truncate(long fromIndex)) {
-                figure3.leaderDeletes(server.id(), ledTerm, fromIndex);
+                figure3.deletes(server.id(), ledTerm, fromIndex);
             } else if (stillLeads && write instanceof Effects.Write.Reset) {
-                figure3.leaderDeletes(server.id(), ledTerm, 1);
+                figure3.deletes(server.id(), ledTerm, 1);
             }
         }
         checkCommitted(server);

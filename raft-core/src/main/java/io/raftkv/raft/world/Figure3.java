@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
@@ -52,11 +53,13 @@ public final class Figure3 {
     }
 
     /** Leader Append-Only: a leader never overwrites or deletes entries in its log; it only appends new entries. */
-    public void leaderDeletes(long server, long term, long fromIndex) {
-        throw new GuaranteeBroken(
-                "Leader Append-Only",
-                "server " + server + " deletes its entries from index " + fromIndex + " on while it leads term "
-                        + term);
+    public void deletes(long server, long term, long fromIndex) {
+        if (Objects.equals(leaderOfTerm.get(term), server)) {
+            throw new GuaranteeBroken(
+                    "Leader Append-Only",
+                    "server " + server + " deletes its entries from index " + fromIndex + " on while it leads term "
+                            + term);
+        }
     }
 
     /**
