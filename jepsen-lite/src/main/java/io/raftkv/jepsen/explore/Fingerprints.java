@@ -169,6 +169,7 @@ final class Fingerprints {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // a cycle leads back to the same object, whose equals may follow that cycle
     private void addFields(Object value, long[] hashes) {
         addConstant(value.getClass().getName().hashCode(), hashes);
         for (Object outer : enclosing) {

@@ -46,7 +46,6 @@ public final class ConfigAfterRemoteSnapshot implements Scenario {
         stage.castWithShortLogs(3);
         stage.patience(3, 1, 2);
         stage.start();
-        Server s1 = stage.server(1);
         Server s3 = stage.server(3);
         stage.offstage("S3 leads term 1.", () -> {
             stage.awaitLeader(3);
