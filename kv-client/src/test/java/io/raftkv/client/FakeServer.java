@@ -48,6 +48,7 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
         DOES_IT_AND_DIES,
         DOES_IT_AND_STAYS_SILENT,
         DOES_IT_AND_LOSES_LEADERSHIP,
+        DOES_IT_AND_HAS_NO_ROOM_FOR_THE_ANSWER,
         DIES,
         STAYS_SILENT,
         HAS_NO_LEADER,
@@ -155,6 +156,11 @@ public final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable
             case DOES_IT_AND_DIES, DIES, IS_DOWN -> server.shutdownNow();
             case DOES_IT_AND_STAYS_SILENT, STAYS_SILENT -> {}
             case DOES_IT_AND_LOSES_LEADERSHIP -> fail(answer, Status.UNAVAILABLE, "etcdserver: leader changed");
+            case DOES_IT_AND_HAS_NO_ROOM_FOR_THE_ANSWER ->
+                fail(
+                        answer,
+                        Status.UNKNOWN,
+                        "etcdserver: the request was executed, but its response is too large to send");
             case HAS_NO_LEADER -> fail(answer, Status.UNAVAILABLE, "etcdserver: no leader");
             case HAS_TOO_MANY_REQUESTS -> fail(answer, Status.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
             case REFUSES -> fail(answer, Status.INVALID_ARGUMENT, "etcdserver: key is not provided");

@@ -378,6 +378,25 @@ class KvctlTest {
     }
 
     @Test
+    void writeThatWasRefusedForLackOfSpaceIsNotCalledUnknown() {
+        assertThat(run("put", "key", "value", "--command-timeout=5m", "--endpoints", at(server(Behaviour.LACKS_SPACE))))
+                .isEqualTo(1);
+
+        assertThat(err).hasToString("kvctl put: etcdserver: mvcc: database space exceeded\n");
+    }
+
+    @Test
+    void writeWhoseResponseWasTooLargeSaysThatItHasHappened() {
+        var server = server(Behaviour.DOES_IT_AND_HAS_NO_ROOM_FOR_THE_ANSWER);
+
+        assertThat(run("put", "key", "value", "--command-timeout=5m", "--endpoints", at(server)))
+                .isEqualTo(1);
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("kvctl put: the write has happened: ");
+        assertThat(server.messages()).hasSize(1);
+    }
+
+    @Test
     void clusterThatIsDownEndsWithOneAfterTheTimeout() {
         assertThat(run("get", "key", "--command-timeout=300ms", "--endpoints", at(server(Behaviour.IS_DOWN))))
                 .isEqualTo(1);

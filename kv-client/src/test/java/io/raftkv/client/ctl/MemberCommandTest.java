@@ -120,6 +120,14 @@ class MemberCommandTest {
     }
 
     @Test
+    void withHexTheIdsInJsonAreText() {
+        assertThat(run("member", "list", "-w", "json", "--hex", "--command-timeout=5m"))
+                .isZero();
+
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"ID\":\"a1\"");
+    }
+
+    @Test
     void aMemberIsNamedByItsHexadecimalId() {
         assertThat(run("member", "remove", "ffffffffffffffff")).isZero();
         assertThat(run("member", "update", "a2", "--peer-urls=http://c:1")).isZero();

@@ -9,6 +9,7 @@ import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import io.raftkv.server.LoggedLines;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.TokenSettings;
 import io.raftkv.server.mvcc.KvException;
@@ -152,6 +153,21 @@ class JwtTokensTest {
                                         + "LHjHVRGSTSC4059pP8kbuLkNKUfs71YaGhgIufyXhUY",
                                 AuthState.INITIAL))
                 .isEqualTo(ANN);
+    }
+
+    @Test
+    void onlyASecretBelow32BytesIsWarnedAbout() throws Exception {
+        var weak = Files.writeString(directory.resolve("31-bytes"), "s".repeat(31));
+        var strong = Files.writeString(directory.resolve("32-bytes"), "s".repeat(32));
+
+        try (var log = new LoggedLines(JwtTokens.class)) {
+            tokens("HS256", null, weak);
+            tokens("HS256", null, strong);
+
+            assertThat(log.lines())
+                    .anyMatch(line -> line.contains(weak.toString()) && line.contains("only 31 bytes"))
+                    .noneMatch(line -> line.contains(strong.toString()));
+        }
     }
 
     @Test
