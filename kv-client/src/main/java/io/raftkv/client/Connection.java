@@ -97,10 +97,15 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /** Describes a failed attempt, and names the client's certificate if it may be the reason. */
-    synchronized String describe(Status failure) {
-        var invalidity = tls == null ? "" : tls.invalidity();
-        return endpoint + ": " + FailureText.of(failure) + (invalidity.isEmpty() ? "" : "; " + invalidity);
+    /** Describes a failed attempt, and names the client's certificate or the lack of TLS if that may be the reason. */
+    synchronized String describe(Status failure, Departure departure) {
+        String hint = "";
+        if (tls != null) {
+            hint = tls.invalidity();
+        } else if (!departure.isPossible() && FailureText.isClosedByServer(failure)) {
+            hint = "if this port requires TLS, use https://" + endpoint.authority();
+        }
+        return endpoint + ": " + FailureText.of(failure) + (hint.isEmpty() ? "" : "; " + hint);
     }
 
     /**

@@ -61,8 +61,8 @@ final class Connections implements AutoCloseable {
     }
 
     /** Describes a failed attempt to reach an endpoint. */
-    String describe(int position, Status failure) {
-        return connections.get(position).describe(failure);
+    String describe(int position, Status failure, Departure departure) {
+        return connections.get(position).describe(failure, departure);
     }
 
     /** The channel to an endpoint. */

@@ -1,11 +1,21 @@
 package io.raftkv.client;
 
 import io.grpc.Status;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.security.cert.CertificateExpiredException;
+import java.util.List;
 
 /** Describes a failed attempt in one line. */
 final class FailureText {
+    /** How gRPC and the operating system report that the server has closed a connection. */
+    private static final List<String> CLOSED = List.of("Network closed", "Connection reset", "Broken pipe");
+
     private FailureText() {}
+
+    /** Whether the server accepted the connection, and then closed it without giving a reason. */
+    static boolean isClosedByServer(Status failure) {
+        return CLOSED.stream().anyMatch(of(failure)::contains);
+    }
 
     /** gRPC's description, and the operating system's reason if a connection failed. */
     static String of(Status failure) {
@@ -21,7 +31,9 @@ final class FailureText {
         while (root != null && root.getCause() != null) {
             root = root.getCause();
         }
-        if (root != null && root.getMessage() != null) {
+        if (root instanceof NotSslRecordException) {
+            text.append(" (this port does not use TLS)"); // the message lists the received bytes
+        } else if (root != null && root.getMessage() != null) {
             text.append(root instanceof CertificateExpiredException ? " (the server's certificate has expired, " : " (")
                     .append(root.getMessage())
                     .append(')');

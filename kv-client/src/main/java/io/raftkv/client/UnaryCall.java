@@ -171,7 +171,7 @@ final class UnaryCall<Q, A> {
         // If time runs out while the client connects, the reason for the earlier failure is more useful.
         boolean isCutShort = failure.getCode() == Status.Code.DEADLINE_EXCEEDED && !departure.isPossible();
         if (lastFailure.isEmpty() || !isCutShort) {
-            lastFailure = connections.describe(position, failure);
+            lastFailure = connections.describe(position, failure, departure);
         }
         boolean lacksSpace = departure.isWithoutEffect() && kind != Kind.PROBE;
         boolean othersUntried = (!departure.isPossible() || lacksSpace) && attempts < connections.size();

@@ -327,7 +327,7 @@ public final class Watcher implements AutoCloseable {
                     (connections.isClosed()
                                     ? "the client was closed; the last server was "
                                     : "could not start the watch at ")
-                            + connections.describe(ended.position, failure),
+                            + connections.describe(ended.position, failure, ended.departure),
                     failure.getCode().name(),
                     failure.asException()));
             return;

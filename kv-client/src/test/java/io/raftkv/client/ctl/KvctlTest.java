@@ -374,6 +374,7 @@ class KvctlTest {
 
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .startsWith("kvctl put: outcome unknown: ")
+                .doesNotContain("TLS")
                 .hasLineCount(1);
     }
 
@@ -394,6 +395,16 @@ class KvctlTest {
 
         assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("kvctl put: the write has happened: ");
         assertThat(server.messages()).hasSize(1);
+    }
+
+    @Test
+    void httpsAtAPortWithoutTlsSaysSo() {
+        var endpoint = "https://" + at(server(Behaviour.ANSWERS));
+
+        assertThat(run("endpoint", "status", "--dial-timeout=5m", "--command-timeout=5m", "--endpoints", endpoint))
+                .isEqualTo(1);
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("this port does not use TLS");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.TlsConfig;
@@ -101,6 +102,20 @@ class ClientTlsTest {
                 client.put("a", "1");
             }
             assertThat(lastCaller).isEqualTo("CN=alice");
+        }
+    }
+
+    @Test
+    void ourClientSuggestsHttpsIfItConnectsWithoutTls() throws Exception {
+        try (var ports = open(tls(Optional.empty()))) {
+            var endpoint = new Endpoint("localhost", ports.clientPorts().getFirst());
+            var config = KvClientConfig.of(endpoint.toString())
+                    .dialTimeout(Duration.ofMinutes(5))
+                    .requestTimeout(Duration.ofMinutes(5));
+            try (var client = new KvClient(config)) {
+                assertThatThrownBy(() -> client.status(endpoint))
+                        .hasMessageEndingWith("if this port requires TLS, use https://" + endpoint);
+            }
         }
     }
 
