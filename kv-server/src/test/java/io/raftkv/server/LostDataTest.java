@@ -225,6 +225,27 @@ class LostDataTest {
         assertThat(names(servers.dataDir(lost))).noneMatch(name -> name.startsWith("damaged-"));
     }
 
+    @Test
+    void whoHasLostItsDataAndItsAddressIsToldToRegisterTheNewOneFirst() {
+        servers.form(founders);
+        var lost = founders.getLast();
+        long id = servers.server(lost).identity().memberId();
+        servers.stop(lost);
+        var moved = TestServers.place("elsewhere");
+        var rebuild = new ServerConfig.Start.Rebuilding(id);
+
+        assertThatThrownBy(() -> servers.start(moved, rebuild, without(lost)))
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining(
+                        "kvctl member update " + Long.toHexString(id) + " --peer-urls=" + moved.peerUrl());
+
+        try (var client = TestServers.client(without(lost))) {
+            client.memberUpdate(id, List.of(moved.peerUrl().toString()));
+            long newId = servers.start(moved, rebuild, without(lost)).identity().memberId();
+            TestServers.awaitRole(client, newId, Member.Role.VOTER);
+        }
+    }
+
     private List<Place> without(Place one) {
         return founders.stream().filter(place -> !place.equals(one)).toList();
     }

@@ -123,7 +123,9 @@ final class Rebuild {
             case NO_SUCH_MEMBER ->
                 throw new StartRefusedException("none of the members of cluster "
                         + Long.toHexString(answer.getClusterId()) + " has the peer URL " + newcomer.peerUrl()
-                        + ", so there is no member to rebuild. The members are "
+                        + ", so there is no member to rebuild. If this member has moved, first run kvctl member update "
+                        + Long.toHexString(damaged) + " --peer-urls=" + newcomer.peerUrl()
+                        + " and start it again. The members are "
                         + NewcomerQuestion.print(answer.getMembersList()));
             case OTHER_MEMBER ->
                 throw new StartRefusedException(
