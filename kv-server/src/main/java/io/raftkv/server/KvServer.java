@@ -268,7 +268,7 @@ public final class KvServer implements AutoCloseable {
                 services,
                 new HttpEndpoints(pages(new MemberHealth(node, store), nodeConfig.requestTimeout(), meters, clock))));
         Practice.begin(config, ports, parts);
-        logStart(config, identity);
+        logStart(config, identity, node);
         return new KvServer(parts, node, identity, removalWatch.removal(), handover);
     }
 
@@ -385,14 +385,17 @@ public final class KvServer implements AutoCloseable {
                 : new StartRefusedException("--listen-peer-urls: " + e.getMessage(), e);
     }
 
-    private static void logStart(ServerConfig config, ClusterIdentity identity) {
+    private static void logStart(ServerConfig config, ClusterIdentity identity, RaftNode<?> node) {
+        // The identity has the members at the first start. A member that has just joined knows only those.
+        var current = node.status().configuration().members();
+        var members = current.isEmpty() ? identity.members().stream().map(Member::id) : current.stream();
         LOG.info(
                 "server started name={} member={} cluster={} members={} clientUrls={} peerUrls={} dataDir={}"
                         + " version={} commit={}",
                 config.name(),
                 identity.hexMemberId(),
                 identity.hexClusterId(),
-                identity.members().stream().map(Member::hexId).toList(),
+                members.map(Long::toHexString).toList(),
                 config.client().listen(),
                 config.peer().listen(),
                 config.dataDir().toAbsolutePath().normalize(),

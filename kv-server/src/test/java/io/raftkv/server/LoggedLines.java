@@ -1,5 +1,6 @@
 package io.raftkv.server;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -9,12 +10,20 @@ import org.slf4j.LoggerFactory;
 /** What a class logs from now on. */
 public final class LoggedLines implements AutoCloseable {
     private final Logger logger;
+    private final Level formerLevel;
     private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
 
     public LoggedLines(Class<?> source) {
         logger = (Logger) LoggerFactory.getLogger(source);
+        formerLevel = logger.getLevel();
         appender.start();
         logger.addAppender(appender);
+    }
+
+    /** Also records the lines of this level, which the tests may have switched off. */
+    public LoggedLines(Class<?> source, Level level) {
+        this(source);
+        logger.setLevel(level);
     }
 
     /** The lines so far, without time and level. */
@@ -27,5 +36,6 @@ public final class LoggedLines implements AutoCloseable {
     @Override
     public void close() {
         logger.detachAppender(appender);
+        logger.setLevel(formerLevel);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
@@ -346,6 +347,29 @@ class MembershipTest {
                             .anyMatch(member -> member.id() == id
                                     && member.peerUrls()
                                             .equals(List.of(moved.peerUrl().toString()))));
+        }
+    }
+
+    @Test
+    void theLineAboutTheStartNamesTheCurrentMembersInsteadOfTheFounders() {
+        servers.form(founders);
+        var gone = founders.getLast();
+        var identity = servers.server(gone).identity();
+        String remaining = servers.server(founders.get(1)).identity().hexMemberId();
+        try (var client = TestServers.client(without(gone))) {
+            client.memberRemove(identity.memberId());
+        }
+        servers.stop(founders.getFirst());
+
+        try (var log = new LoggedLines(KvServer.class, Level.INFO)) {
+            servers.start(founders.getFirst(), ServerConfig.Start.NEW, founders);
+
+            assertThat(log.lines())
+                    .filteredOn(line -> line.startsWith("server started") && line.contains(directory.toString()))
+                    .singleElement()
+                    .asString()
+                    .contains(remaining)
+                    .doesNotContain(identity.hexMemberId());
         }
     }
 
