@@ -99,15 +99,24 @@ class SimulatedWorldTest {
                 .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
     }
 
-    /** A running server reads most of its log only when it sends, copies or compacts it. */
+    /**
+     * A running server reads most of its log only when it sends, copies or compacts it. In one run of five it never reads
+     * the damaged byte, and which runs these are changes with the timing of the servers.
+     */
     @Test
     void serverThatFindsItsDataDamagedAfterTheFaultsIsRebuilt() {
         var corruption = Schedule.parse("9900ms disk-corrupt start disk-corrupt S2 log/0");
-        for (int seed = 2; seed <= 5; seed++) {
+        var neverRead = new Verdict.Unknown("these faults never took effect: disk-corrupt");
+        int rebuilt = 0;
+        for (int seed = 1; seed <= 20 && rebuilt < 4; seed++) {
             var spec = TestSpec.of("store", "none", seed).time(Duration.ofSeconds(10));
-            assertThat(SimulatedWorld.run(spec, corruption, Build.CORRECT).findings())
-                    .allMatch(finding -> finding.verdict() instanceof Verdict.Valid);
+            var verdicts = SimulatedWorld.run(spec, corruption, Build.CORRECT).findings().stream()
+                    .map(finding -> finding.verdict())
+                    .toList();
+            assertThat(verdicts).allMatch(verdict -> verdict instanceof Verdict.Valid || verdict.equals(neverRead));
+            rebuilt += verdicts.contains(neverRead) ? 0 : 1;
         }
+        assertThat(rebuilt).isEqualTo(4);
     }
 
     @Test
