@@ -200,8 +200,9 @@ public final class Mistakes {
             "a new leader does not complete a joint configuration (stuck-joint)",
             ofCore(
                     "core.MembershipChanges",
-                    "case ELECTED -> leader.hasCommittedInItsTerm(raft);",
-                    "case ELECTED -> leader.hasCommittedInItsTerm(raft) && !raft.configuration().isJoint();"));
+                    "void watch(Configuration configuration, Raft raft) {",
+                    "void watch(Configuration configuration, Raft raft) {\n"
+                            + "phase = phase == Phase.ELECTED && configuration.isJoint() ? Phase.STABLE : phase;"));
 
     public static final Mistake APPLIED_TWICE = Mistake.of(
                     "applied-twice",
