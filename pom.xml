@@ -25,6 +25,7 @@
     <module>kv-client</module>
     <module>kv-server</module>
     <module>jepsen-lite</module>
+    <module>raft-core/exercises</module>
     <module>kv-server/distribution</module>
     <module>benchmarks</module>
     <module>.mvn/bom</module>

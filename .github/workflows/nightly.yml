@@ -120,6 +120,9 @@ jobs:
       - run: >
           mvn -B verify -DskipITs -Dtest=StateSpaceTest -Dsurefire.failIfNoSpecifiedTests=false
           -Draftkv.explore.defaults=true -Draftkv.test.flags="-ea -Xmx2g"
+      # Every exercise with the project's code and with all wrong solutions.
+      - run: >
+          mvn -B verify -DskipITs -Dtest=JudgeTest -Dsurefire.failIfNoSpecifiedTests=false -Draftkv.exercises.all=true
       # All planted mistakes, with longer runs.
       - run: >
           mvn -B verify -DskipITs -Dtest=PlantedMistakesTest -Dsurefire.failIfNoSpecifiedTests=false

@@ -277,8 +277,9 @@ final class Recompile {
     // The new jar.
 
     private void compile(Set<String> units, Path draft) throws Exception {
-        if (Files.readString(module.resolve("pom.xml")).contains("<annotationProcessorPaths")) {
-            throw new IllegalStateException(root.relativize(module) + " has an annotation processor");
+        String settings = Files.readString(module.resolve("pom.xml"));
+        if (settings.contains("<annotationProcessorPaths") || settings.contains("<compileSourceRoots")) {
+            throw new IllegalStateException(root.relativize(module) + " has an annotation processor or other sources");
         }
         Path classes = work.resolve("classes");
         for (Path old : files(classes)) {

@@ -49,6 +49,12 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${root}/raft-core/exercises/target/class-path</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>raft-exercises.class-path</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${root}/kv-client/target/class-path</source>
       <outputDirectory>lib</outputDirectory>
       <destName>kv-client.class-path</destName>
@@ -109,8 +115,10 @@
         <include>kv-server/bin/kvutl</include>
         <include>raft-core</include>
         <include>raft-core/bin</include>
+        <include>raft-core/bin/exercise</include>
         <include>raft-core/bin/explorer</include>
         <include>raft-core/bin/scenario</include>
+        <include>raft-core/exercises</include>
         <include>raft-core/explorer</include>
       </includes>
       <fileMode>0755</fileMode>
@@ -140,6 +148,8 @@
         <include>kv-server/README.md</include>
         <include>kv-server/production.md</include>
         <include>raft-core/README.md</include>
+        <include>raft-core/exercises/README.md</include>
+        <include>raft-core/exercises/teaching.md</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -31,6 +31,11 @@
       <artifactId>jepsen-lite</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-exercises</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- Only builds the page, and is not part of the archive. -->
     <dependency>
       <groupId>io.raftkv</groupId>

@@ -69,7 +69,7 @@ class Recording {
                 return;
             }
             lines.push({...line, now});
-            if (line.after && !isStart(line)) {
+            if (line.after) {
                 lastStep = lines.at(-1);
             } else if ("broken" in line) {
                 lastStep.isBeforeFailure = true;
@@ -217,7 +217,7 @@ class Recording {
 
     follow(line, at) {
         this.now = line.now;
-        const isOpening = this.isBeginning && (isStart(line) || line.said !== undefined);
+        const isOpening = this.isBeginning && !line.suspect && (isStart(line) || line.said !== undefined);
         if (!isOpening && !line.servers && !("recording" in line)) {
             this.showBeginning();
         }
@@ -275,7 +275,8 @@ class Recording {
         this.servers.set(id, server);
         this.addMembers(server.configuration);
         if (!isQuiet) {
-            this.moment(`${nameOf(id)} starts`, {}, `s${id}`);
+            const step = {server: id, rules: [], answers: [], ran: line.ran, suspect: line.suspect && String(line.suspect)};
+            this.moment(`${nameOf(id)} starts`, line.ran ? {steps: [step]} : {}, `s${id}`);
         }
     }
 

@@ -3,7 +3,6 @@ package io.raftkv.raft.mistake;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -11,8 +10,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import javax.tools.DiagnosticCollector;
+import javax.tools.DiagnosticListener;
 import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
+import javax.tools.JavaCompiler;
 import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
@@ -49,34 +51,44 @@ public final class ChangedClasses {
     }
 
     private static Map<String, byte[]> compile(Map<String, String> sources) throws IOException {
-        var compiler = ToolProvider.getSystemJavaCompiler();
-        var messages = new StringWriter();
-        var units = sources.entrySet().stream()
-                .map(source -> new Source(source.getKey(), source.getValue()))
-                .toList();
+        var errors = new DiagnosticCollector<JavaFileObject>();
         var options = List.of("--release", "21", "-proc:none", "-nowarn", "-Xlint:none");
-        try (var standard = compiler.getStandardFileManager(null, null, null);
-                var output = new Output(standard)) {
-            if (!compiler.getTask(messages, output, null, options, null, units).call()) {
-                throw new IllegalStateException("the planted mistake does not compile: " + messages);
-            }
-            return output.bytes();
+        var classes = compile(ToolProvider.getSystemJavaCompiler(), sources, options, errors);
+        if (classes.isEmpty()) {
+            throw new IllegalStateException("the planted mistake does not compile: " + errors.getDiagnostics());
+        }
+        return classes;
+    }
+
+    /**
+     * Compiles sources in memory.
+     *
+     * @param sources by the names of their top-level classes
+     * @return the class files by the names of the classes; none if the compiler has reported an error
+     */
+    public static Map<String, byte[]> compile(
+            JavaCompiler compiler,
+            Map<String, String> sources,
+            List<String> options,
+            DiagnosticListener<JavaFileObject> errors)
+            throws IOException {
+        var units = sources.entrySet().stream()
+                .map(source -> source(source.getKey(), source.getValue()))
+                .toList();
+        try (var output = new Output(compiler.getStandardFileManager(null, null, null))) {
+            return compiler.getTask(null, output, errors, options, null, units).call() ? output.bytes() : Map.of();
         }
     }
 
-    /** A source in memory. */
-    private static final class Source extends SimpleJavaFileObject {
-        private final String text;
-
-        Source(String type, String text) {
-            super(URI.create("memory:/" + type.replace('.', '/') + ".java"), Kind.SOURCE);
-            this.text = text;
-        }
-
-        @Override
-        public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-        }
+    /** The source of a top-level class, in memory. */
+    public static JavaFileObject source(String type, String text) {
+        var name = URI.create("memory:/" + type.replace('.', '/') + ".java");
+        return new SimpleJavaFileObject(name, JavaFileObject.Kind.SOURCE) {
+            @Override
+            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+                return text;
+            }
+        };
     }
 
     /** Keeps compiled classes in memory. */

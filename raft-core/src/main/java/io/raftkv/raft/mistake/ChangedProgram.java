@@ -13,7 +13,13 @@ import java.util.function.Predicate;
  */
 public final class ChangedProgram extends ClassLoader {
 
-    private final Map<String, byte[]> changed;
+    /** Provides the classes of a changed program. */
+    public interface ClassFiles {
+        /** The class file of the class with this name. */
+        byte[] of(String name) throws ClassNotFoundException;
+    }
+
+    private final ClassFiles classFiles;
     private final Predicate<String> isOwn;
 
     /**
@@ -25,9 +31,18 @@ public final class ChangedProgram extends ClassLoader {
      * @throws IllegalStateException if a change does not fit its source or does not compile
      */
     public ChangedProgram(Path project, List<Replacement> changes, Predicate<String> isOwn) throws IOException {
+        this(preferring(new ChangedClasses(project, changes).bytes()), isOwn);
+    }
+
+    /** A program that loads its own classes from {@code classFiles}. */
+    public ChangedProgram(ClassFiles classFiles, Predicate<String> isOwn) {
         super(ChangedProgram.class.getClassLoader());
-        this.changed = new ChangedClasses(project, changes).bytes();
+        this.classFiles = classFiles;
         this.isOwn = isOwn;
+    }
+
+    private static ClassFiles preferring(Map<String, byte[]> changed) {
+        return name -> changed.containsKey(name) ? changed.get(name) : original(name);
     }
 
     /**
@@ -37,9 +52,13 @@ public final class ChangedProgram extends ClassLoader {
      * @param shared a supertype that both programs share
      */
     public <T> T create(Class<? extends T> type, Class<T> shared) {
+        return create(type.getName(), shared);
+    }
+
+    /** The same for the class with this name. */
+    public <T> T create(String type, Class<T> shared) {
         try {
-            return shared.cast(
-                    loadClass(type.getName()).getDeclaredConstructor().newInstance());
+            return shared.cast(loadClass(type).getDeclaredConstructor().newInstance());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(type + " cannot be created in the changed program", e);
         }
@@ -57,12 +76,13 @@ public final class ChangedProgram extends ClassLoader {
     }
 
     private Class<?> define(String name) throws ClassNotFoundException {
-        byte[] bytes = changed.containsKey(name) ? changed.get(name) : original(name);
+        byte[] bytes = classFiles.of(name);
         return defineClass(name, bytes, 0, bytes.length);
     }
 
-    private byte[] original(String name) throws ClassNotFoundException {
-        try (InputStream original = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+    /** The class file of a class of this program. */
+    public static byte[] original(String name) throws ClassNotFoundException {
+        try (InputStream original = ChangedProgram.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
             if (original == null) {
                 throw new ClassNotFoundException(name);
             }

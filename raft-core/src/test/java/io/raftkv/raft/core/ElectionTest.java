@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.AppliedRules.assertApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -185,7 +186,8 @@ class ElectionTest {
         cluster.propose(1, "x");
         assertThat(cluster.server(1).log().commitIndex()).isEqualTo(2); // by the others
         cluster.run(Duration.ofSeconds(5));
-        assertThat(cluster.rules()).contains(Rule.LOSE_DISK).doesNotContain(Rule.LOSE_QUORUM);
+        assertApplied(cluster.rules(), Rule.LOSE_DISK);
+        assertThat(cluster.rules()).doesNotContain(Rule.LOSE_QUORUM);
         assertThat(cluster.server(1).isLeader()).isFalse();
         assertThat(List.of(2L, 3L)).anyMatch(id -> cluster.server(id).isLeader());
         cluster.resumeDisk(1);

@@ -60,6 +60,20 @@ class JointConsensusTest {
     }
 
     @Test
+    void majorityOfTheNewVotersAloneCommitsNothing() { // P 6
+        var cluster = Cluster.of(3);
+        cluster.startNewServers(4, 5);
+        cluster.elect(1);
+        cluster.isolate(2L, 3L); // the old voters do not answer
+        var change = MembershipChange.of(
+                new Step.AddVoter(4, "4"), new Step.AddVoter(5, "5"), new Step.Remove(2), new Step.Remove(3));
+        cluster.change(1, change.forced());
+
+        assertThat(cluster.server(4).configuration().isJoint()).isTrue();
+        assertThat(cluster.server(1).log().commitIndex()).isEqualTo(1);
+    }
+
+    @Test
     void configurationIsInForceAsSoonAsItIsInTheLog() {
         var cluster = Cluster.of(3);
         cluster.elect(1);

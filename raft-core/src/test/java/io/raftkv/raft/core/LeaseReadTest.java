@@ -30,7 +30,8 @@ class LeaseReadTest {
         cluster.give(2, new Input.ReadRequested(1));
         cluster.forgetRules();
         cluster.settle();
-        assertThat(cluster.rules()).contains(Rule.LEASE_READ).doesNotContain(Rule.READ_ROUND);
+        assertApplied(cluster.rules(), Rule.LEASE_READ);
+        assertThat(cluster.rules()).doesNotContain(Rule.READ_ROUND);
         assertThat(cluster.grantedReads(2)).containsExactly(new Effects.GrantedRead(1, 1));
     }
 

@@ -2,10 +2,9 @@ package io.raftkv.raft.explorer;
 
 import io.raftkv.raft.world.Action;
 import io.raftkv.raft.world.GuaranteeBroken;
-import io.raftkv.raft.world.ModelServer;
+import io.raftkv.raft.world.RandomActions;
 import io.raftkv.raft.world.Run;
 import io.raftkv.raft.world.Shortening;
-import io.raftkv.raft.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -23,7 +22,7 @@ public final class RandomRuns implements RunFinder {
         var run = new Run(size, step -> {});
         var actions = new ArrayList<Action>();
         for (int i = 0; i < LENGTH; i++) {
-            Action action = choose(run, size, random);
+            Action action = RandomActions.choose(run, size, random);
             try {
                 run.act(action);
                 actions.add(action);
@@ -43,7 +42,7 @@ public final class RandomRuns implements RunFinder {
         var run = new Run(size, step -> {});
         var actions = new ArrayList<String>();
         while (actions.size() < count) {
-            Action action = choose(run, size, random);
+            Action action = RandomActions.choose(run, size, random);
             try {
                 run.act(action);
                 actions.add(action.text());
@@ -52,44 +51,6 @@ public final class RandomRuns implements RunFinder {
             }
         }
         return actions;
-    }
-
-    private static Action choose(Run run, int size, SplittableRandom random) {
-        List<World.Sent> messages = run.world().messages();
-        long server = random.nextLong(1, size + 1);
-        long other = random.nextLong(1, size + 1);
-        int choice = random.nextInt(100);
-        if (choice < 72 && !messages.isEmpty()) {
-            // Mostly in order, because most runs in which nothing works break nothing.
-            int position = random.nextInt(3) == 0 ? random.nextInt(messages.size()) : 0;
-            long number = messages.get(position).number();
-            return choice < 3
-                    ? new Action.Lose(number)
-                    : choice < 6 ? new Action.Duplicate(number) : new Action.Deliver(number);
-        }
-        return switch (choice % 24) {
-            case 0, 1, 2, 3 -> new Action.Timeout(server);
-            case 4, 5, 6 -> run.next().orElse(new Action.Restart(server));
-            case 7, 8, 9, 10 -> new Action.Propose(leaderOr(server, run));
-            case 11 -> new Action.Crash(server);
-            case 12, 13 -> new Action.Restart(server);
-            case 14 -> new Action.Cut(server, other);
-            case 15, 16 -> new Action.Connect(server, other);
-            case 17 -> new Action.SlowDisk(server);
-            case 18 -> new Action.Force(server);
-            case 19, 20 -> new Action.Read(leaderOr(server, run));
-            case 21 -> new Action.Compact(server);
-            case 22 -> random.nextBoolean() ? new Action.Add(server, size + 1) : new Action.Remove(server, other);
-            default -> new Action.Transfer(server, other);
-        };
-    }
-
-    private static long leaderOr(long server, Run run) {
-        return run.world().servers().stream()
-                .filter(candidate -> candidate.isRunning() && candidate.raft().isLeader())
-                .mapToLong(ModelServer::id)
-                .findAny()
-                .orElse(server);
     }
 
     private static String text(List<Action> actions) {

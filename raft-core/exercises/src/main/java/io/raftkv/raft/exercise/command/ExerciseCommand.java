@@ -1,0 +1,268 @@
+package io.raftkv.raft.exercise.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftkv.raft.exercise.course.Core;
+import io.raftkv.raft.exercise.course.Course;
+import io.raftkv.raft.exercise.course.Exercise;
+import io.raftkv.raft.exercise.course.Folder;
+import io.raftkv.raft.exercise.course.Unusable;
+import io.raftkv.raft.exercise.judge.Judge;
+import io.raftkv.raft.exercise.judge.Verdict;
+import io.raftkv.raft.storage.FileTrouble;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/** The command {@code raft-core/bin/exercise}. */
+@Command(
+        name = "exercise",
+        description = "Write Raft yourself, one rule at a time, with a judge that shows you your own bug.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {"0:passed", "1:not passed", "2:the command line, a folder or a file cannot be used"})
+public final class ExerciseCommand {
+
+    private static final int PASSED = 0;
+    private static final int NOT_PASSED = 1;
+    private static final int UNUSABLE = 2;
+
+    private static final String CURRENT = "the exercise (default: the one that you are in, or have edited last)";
+
+    private final PrintWriter out;
+
+    /** How the user calls this command, and where raft-kv is. The script sets both. */
+    private final String program = System.getProperty("raftkv.exercise.program", "exercise");
+
+    private final Path home = Path.of(System.getProperty("raftkv.home", ""));
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            scope = ScopeType.INHERIT,
+            description = "the directory with your exercises, or the folder of one (default: the one that you are in,"
+                    + " otherwise raft-exercises)")
+    private @Nullable Path directory;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            description = "print this help")
+    private boolean wantsHelp;
+
+    private ExerciseCommand(PrintWriter out) {
+        this.out = out;
+    }
+
+    /** Runs the command and ends the process. */
+    public static void main(String[] arguments) {
+        System.exit(run(new PrintWriter(System.out, true, UTF_8), new PrintWriter(System.err, true, UTF_8), arguments));
+    }
+
+    static int run(PrintWriter out, PrintWriter err, String... arguments) {
+        return new CommandLine(new ExerciseCommand(out))
+                .setOut(out)
+                .setErr(err)
+                .setExpandAtFiles(false)
+                .setExecutionExceptionHandler((thrown, line, parsed) -> {
+                    err.println("exercise: " + reason(thrown));
+                    return UNUSABLE;
+                })
+                .execute(arguments.length == 0 ? new String[] {"--help"} : arguments);
+    }
+
+    private static String reason(Exception thrown) throws Exception {
+        return VerdictText.oneLine(
+                switch (thrown) {
+                    case Unusable unusable -> String.valueOf(unusable.getMessage());
+                    case IOException trouble ->
+                        "cannot use " + trouble.getMessage() + ": " + FileTrouble.reason(trouble);
+                    default -> throw thrown;
+                });
+    }
+
+    @Command(name = "list", description = "Lists the exercises in their order.")
+    void list() throws IOException {
+        Workspace workspace = workspace();
+        for (Exercise exercise : Course.EXERCISES) {
+            String state = workspace.folderOf(exercise).exists() ? "started" : "";
+            out.printf("%-20s %-8s %s%n", exercise.name(), state, exercise.title());
+        }
+    }
+
+    @Command(
+            name = "start",
+            description = "Makes a project for an exercise, on top of your solutions of the earlier ones.")
+    void start(
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = "the exercise (default: the next one)")
+                    @Nullable
+                    String name)
+            throws IOException {
+        Workspace workspace = workspace();
+        Exercise exercise = name == null ? workspace.next() : Course.named(name);
+        Folder folder = workspace.folderOf(exercise);
+        if (folder.exists()) {
+            throw new Unusable(exercise.name() + " is started already, in " + folder.path()
+                    + "; to start it again, move that folder away");
+        }
+        folder.create(exercise.cutFrom(baseOf(exercise, workspace)), home);
+        out.println(exercise.title());
+        out.println();
+        out.println("Read      " + folder.path().resolve("README.md"));
+        Core core = folder.core();
+        String label = "Write";
+        for (Core.Method method : exercise.isBugHunt() ? List.<Core.Method>of() : exercise.solution()) {
+            int line = core.versionOf(method).orElseThrow().from();
+            out.printf("%-10s%s:%d %s%n", label, folder.sourceOf(method.type()), line, method.name());
+            label = "";
+        }
+        out.println("Check     " + Path.of(".").resolve(folder.path()).resolve("exercise") + " check");
+    }
+
+    /** The student's latest solution that passes. A bug in it would otherwise fail the new exercise. */
+    private Core baseOf(Exercise exercise, Workspace workspace) throws IOException {
+        for (Exercise earlier : exercise.isBugHunt() ? List.<Exercise>of() : Course.before(exercise)) {
+            Folder folder = workspace.folderOf(earlier);
+            if (!earlier.isBugHunt() && folder.exists()) {
+                out.println("Checking your solution of " + earlier.name() + " first");
+                Core core = folder.core();
+                if (Judge.check(earlier, core, passed -> {}) instanceof Verdict.Passed) {
+                    out.println("It passes, so this exercise builds on it.");
+                    out.println();
+                    return core;
+                }
+                out.println("It does not pass yet, so this exercise uses the project's code for those methods.");
+                out.println();
+            }
+        }
+        return Core.ofProject();
+    }
+
+    @Command(name = "check", description = "Checks your solution, and shows the first failure in the explorer.")
+    int check(
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = CURRENT) @Nullable String name,
+            @Option(names = "--no-open", description = "only print the link, and start no browser") boolean staysClosed)
+            throws IOException {
+        Folder folder = workspace().started(name);
+        Core core = folder.core();
+        out.println("Checking " + folder.exercise().name());
+        Verdict verdict = Judge.check(folder.exercise(), core, passed -> out.println("✓ " + passed));
+        VerdictText.inFull(verdict, folder).forEach(out::println);
+        Optional<String> page = verdict instanceof Verdict.Failed failed ? failed.page() : Optional.empty();
+        folder.removeResult("failure.html"); // an open tab must not show the failure of earlier code after a reload
+        if (page.isPresent()) {
+            String link = folder.writeResult("failure.html", page.get()).toUri().toString();
+            out.println();
+            out.println("Step through it beside your code: " + link);
+            if (!staysClosed) {
+                open(link);
+            }
+        }
+        if (!(verdict instanceof Verdict.Passed)) {
+            return NOT_PASSED;
+        }
+        out.println();
+        compare(folder, core);
+        String dir = directory == null || System.getenv("RAFTKV_EXERCISE_DIR") != null ? "" : " --dir " + directory;
+        out.println(Course.after(folder.exercise())
+                .map(next -> "Next: " + next.title() + ". Run: " + program + " start " + next.name() + dir)
+                .orElse("That was the last exercise."));
+        return PASSED;
+    }
+
+    @Command(name = "hint", description = "Prints one more hint each time.")
+    void hint(@Parameters(arity = "0..1", paramLabel = "NAME", description = CURRENT) @Nullable String name)
+            throws IOException {
+        Folder folder = workspace().started(name);
+        List<String> hints = folder.exercise().hints();
+        int count = folder.takeHint();
+        for (int i = 0; i < count; i++) {
+            out.println("Hint " + (i + 1) + " of " + hints.size() + ": "
+                    + hints.get(i).replace("`", ""));
+        }
+    }
+
+    @Command(name = "solution", description = "Prints the project's solution. Your files stay as they are.")
+    void solution(@Parameters(arity = "0..1", paramLabel = "NAME", description = CURRENT) @Nullable String name)
+            throws IOException {
+        Workspace workspace = workspace();
+        Folder folder = name == null ? workspace.started(null) : workspace.folderOf(Course.named(name));
+        for (Core.Method method : folder.exercise().solution()) {
+            out.println("// " + method.type() + ".java");
+            out.println(method.text());
+            out.println();
+        }
+        if (folder.exists()) {
+            compare(folder, folder.core());
+        }
+    }
+
+    @Command(
+            name = "grade",
+            description = "Checks many solutions, and prints one line for each: directory, verdict, reason.")
+    int grade(
+            @Parameters(index = "0", paramLabel = "NAME", description = "the exercise") String name,
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "DIR",
+                            description = "as for --dir, one for each student")
+                    List<Path> students)
+            throws Exception {
+        Exercise exercise = Course.named(name);
+        int result = PASSED;
+        for (Path student : students) {
+            String line;
+            try {
+                Core core = Workspace.at(student).started(name).core();
+                Verdict verdict = Judge.check(exercise, core, passed -> {});
+                line = verdict instanceof Verdict.Passed ? "passed\t" : "failed\t" + VerdictText.inShort(verdict);
+            } catch (Unusable | IOException trouble) {
+                line = "missing\t" + reason(trouble);
+            }
+            out.println(VerdictText.oneLine(student.toString()) + "\t" + line);
+            result = line.startsWith("passed") ? result : NOT_PASSED;
+        }
+        return result;
+    }
+
+    private void compare(Folder folder, Core core) throws IOException {
+        Path page = folder.writeResult("comparison.html", Comparison.of(folder.exercise(), core));
+        out.println("Your code beside the project's: " + page.toUri());
+    }
+
+    private Workspace workspace() throws IOException {
+        String ofScript = System.getenv("RAFTKV_EXERCISE_DIR");
+        if (directory != null) {
+            return Workspace.at(directory);
+        }
+        return ofScript == null ? Workspace.nearby() : Workspace.at(Path.of(ofScript));
+    }
+
+    /** Only for a user at a terminal. The script selects the JDK's own console, which is null without one. */
+    @SuppressWarnings("SystemConsoleNull")
+    private static void open(String link) {
+        boolean isMac = System.getProperty("os.name", "").startsWith("Mac");
+        for (String opener : isMac ? List.of("open") : List.of("wslview", "xdg-open")) {
+            try {
+                if (System.console() != null) {
+                    new ProcessBuilder(opener, link)
+                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                            .redirectErrorStream(true)
+                            .start();
+                }
+                return;
+            } catch (IOException notInstalled) {
+                continue; // the link is printed in any case
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.raftkv.raft.exercise.inside;
+
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.world.ModelServer;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the calls that {@code judge.Probes} has put into the classes. It stops a core that never finishes a step, and
+ * passes everything on to a {@link Take} while one is being filmed. Each examiner has its own copy of this class, so the
+ * static state is that of one examiner.
+ */
+public final class Camera {
+
+    /** A core has thrown something other than the result of a check. The world and the searches expect this type. */
+    static final class Crash extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        Crash(String message) {
+            super(message);
+        }
+    }
+
+    /** A hundred times what the longest step of the project's core needs. Lines are counted, because time varies. */
+    private static final int MAX_LINES = 1_000_000;
+
+    private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
+
+    private static int linesInStep;
+    private static @Nullable Take take;
+
+    private Camera() {}
+
+    static void film(Take newTake, Runnable trial) {
+        take = newTake;
+        try {
+            trial.run();
+        } finally {
+            take = null;
+        }
+    }
+
+    /** A line of the student's core begins, or a loop repeats. */
+    public static void line(String type, int number) {
+        if (take != null) {
+            take.ran(type, number);
+        }
+        if (++linesInStep > MAX_LINES) {
+            linesInStep = 0;
+            throw new Crash("it never finishes a step; look for an endless loop" + placeOf(new Throwable()));
+        }
+    }
+
+    /** Stands in for {@link System#out} and {@link System#err}. Only the run that fails may print. */
+    public static PrintStream out() {
+        return take == null ? NOWHERE : take.out();
+    }
+
+    /** A core has drawn an election deadline. Returns the one that it uses instead. */
+    public static long drawn(long deadline) {
+        return take == null ? deadline : take.drawn(deadline);
+    }
+
+    /** A server has been constructed. */
+    public static void started(Raft raft) {
+        linesInStep = 0;
+        requireRole(raft);
+        if (take != null) {
+            take.started(raft);
+        }
+    }
+
+    /** Stands in for {@link Raft#step}. */
+    public static void step(Raft raft, long time, Input input, Effects effects) {
+        watch(raft, time, input, effects, results -> raft.step(time, input, results));
+    }
+
+    /** Stands in for {@link Raft#replicate}. */
+    public static void replicate(Raft raft, long time, Effects effects) {
+        watch(raft, time, null, effects, results -> raft.replicate(time, results));
+    }
+
+    /** Stands in for {@link ModelServer#crash}. */
+    public static void crash(ModelServer server) {
+        server.crash();
+        if (take != null) {
+            take.stopped(server.id(), "crashes");
+        }
+    }
+
+    /** Stands in for {@link ModelServer#slowDown}. */
+    public static void slowDown(ModelServer server) {
+        server.slowDown();
+        if (take != null) {
+            take.happened(server.id(), "has a slow disk from now on");
+        }
+    }
+
+    private static void watch(Raft raft, long time, @Nullable Input input, Effects effects, Consumer<Effects> step) {
+        linesInStep = 0;
+        if (take == null) {
+            guard(raft, step, effects);
+        } else {
+            take.step(raft, time, input, effects, results -> guard(raft, step, results));
+        }
+    }
+
+    private static void guard(Raft raft, Consumer<Effects> step, Effects effects) {
+        try {
+            step.accept(effects);
+        } catch (IllegalStateException failedCheck) {
+            throw failedCheck;
+        } catch (RuntimeException | Error thrown) {
+            throw new Crash(describe(thrown));
+        }
+        requireRole(raft);
+    }
+
+    /** Otherwise the next step would fail, in code that the student has not written. */
+    private static void requireRole(Raft raft) {
+        try {
+            raft.leader();
+        } catch (NullPointerException noRole) {
+            throw new Crash("its role is null; a method of a role must return the next role, or this");
+        }
+    }
+
+    /** An exception, and the lines of the core that led to it. */
+    static String describe(Throwable thrown) {
+        String message = thrown.getMessage() == null ? "" : " (" + thrown.getMessage() + ")";
+        return "it throws " + thrown.getClass().getSimpleName() + message + placeOf(thrown);
+    }
+
+    private static String placeOf(Throwable thrown) {
+        String lines = Arrays.stream(thrown.getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith(Raft.class.getPackageName()))
+                .limit(3)
+                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                .collect(Collectors.joining(", called from "));
+        return lines.isEmpty() ? "" : " at " + lines;
+    }
+}

@@ -1,0 +1,209 @@
+package io.raftkv.raft.exercise.inside;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.Rule;
+import io.raftkv.raft.exercise.judge.Examiner;
+import io.raftkv.raft.exercise.judge.Examiner.Excerpt;
+import io.raftkv.raft.exercise.judge.Examiner.Line;
+import io.raftkv.raft.exercise.judge.Examiner.Step;
+import io.raftkv.raft.node.Recording;
+import io.raftkv.raft.node.StepObserver;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The film of one trial, while the {@link Camera} records it and afterwards. */
+final class Take implements Examiner.Film {
+
+    /**
+     * A part of the recording.
+     *
+     * @param step its position among the steps, or -1 if it is something else
+     * @param isIdle whether it is worth showing only if it is wrong
+     */
+    private record Shot(int step, boolean isIdle, Consumer<Recording> write) {}
+
+    private static final int MAX_PRINTED_BYTES = 1 << 20;
+
+    private final List<Step> lead;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<Shot> shots = new ArrayList<>();
+    private final Set<Line> allLines = new LinkedHashSet<>();
+    private Set<Line> lines = new LinkedHashSet<>();
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final PrintStream out = new PrintStream(printed, true, UTF_8);
+
+    /** The time of the last step, and the election timeout of its server, in nanoseconds. */
+    private long now;
+
+    private long electionTimeout;
+
+    /** {@code lead} is described at {@link Examiner#film}. */
+    Take(List<Step> lead) {
+        this.lead = lead;
+    }
+
+    // What the camera sees.
+
+    void ran(String type, int number) {
+        var line = new Line(type, number);
+        lines.add(line);
+        allLines.add(line);
+    }
+
+    PrintStream out() {
+        if (printed.size() > MAX_PRINTED_BYTES) {
+            printed.reset();
+        }
+        return out;
+    }
+
+    /** The leading core's deadline in this step, if this core could have drawn it, too. */
+    long drawn(long own) {
+        long other = steps.size() < lead.size() ? lead.get(steps.size()).timer() : 0;
+        boolean isPossible = other >= now + electionTimeout && other <= now + 3 * electionTimeout;
+        return other != 0 && isPossible ? other : own;
+    }
+
+    void note(Consumer<Recording> write) {
+        shots.add(new Shot(-1, false, write));
+    }
+
+    void stopped(long server, String how) {
+        long time = now;
+        tell(server, how, recording -> recording.stopped(time, server, how));
+    }
+
+    void happened(long server, String what) {
+        long time = now;
+        tell(server, what, recording -> recording.happened(time, server, what));
+    }
+
+    /** Something that happens to a server, without a line of its core. */
+    private void tell(long server, String event, Consumer<Recording> write) {
+        note(write);
+        steps.add(new Step(server, event, List.of(), 0, List.of(), Set.of()));
+    }
+
+    void started(Raft raft) {
+        electionTimeout = raft.config().electionTimeout().toNanos();
+        var start = StepObserver.Start.of(raft, now);
+        add(
+                new Step(raft.self(), "starts", StepWords.ofStart(start.state()), 0, List.of(), lines),
+                false,
+                recording -> recording.started(start));
+    }
+
+    /** Lets a server take a step with effects of its own, so that they can be told apart from those of other steps. */
+    void step(Raft raft, long time, @Nullable Input input, Effects effects, Consumer<Effects> step) {
+        now = Math.max(now, time);
+        var before = StepWords.State.of(raft);
+        var own = Effects.followed();
+        lines = new LinkedHashSet<>();
+        try {
+            step.accept(own);
+        } catch (IllegalStateException failure) {
+            stepped(raft.self(), input, own, before, before, List.of("stops: " + failure.getMessage()));
+            throw failure;
+        }
+        followOrderOfLead(own);
+        effects.add(own);
+        var after = StepWords.State.of(raft);
+        stepped(raft.self(), input, own, before, after, StepWords.ofStep(before, after, own));
+    }
+
+    /** The order of messages is free, but decides what happens next. Effects offer no way to change it. */
+    private void followOrderOfLead(Effects effects) {
+        if (steps.size() >= lead.size()) {
+            return;
+        }
+        String order = String.join("\n", lead.get(steps.size()).actions());
+        for (String name : List.of("messages", "messagesWhenDurable")) {
+            try {
+                Field messages = Effects.class.getDeclaredField(name);
+                messages.setAccessible(true);
+                ((List<?>) messages.get(effects))
+                        .sort(Comparator.comparingInt(message -> order.indexOf(StepWords.of((Message) message))));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("adapt the judge to the fields of Effects", e);
+            }
+        }
+    }
+
+    private void stepped(
+            long server,
+            @Nullable Input input,
+            Effects effects,
+            StepWords.State before,
+            StepWords.State after,
+            List<String> actions) {
+        var step = new StepObserver.Step(server, now, input, effects, before.server(), after.server());
+        long timer = after.electionDeadline() == before.electionDeadline() ? 0 : after.electionDeadline();
+        List<String> rules = effects.rules().stream().map(Rule::name).toList();
+        List<PeerProgress> followers = after.followers();
+        boolean isIdle = actions.isEmpty() && (input == null || input instanceof Input.Tick);
+        add(new Step(server, StepWords.ofInput(input), actions, timer, rules, lines), isIdle, recording -> {
+            recording.stepped(step);
+            recording.progress(followers);
+        });
+    }
+
+    private void add(Step step, boolean isIdle, Consumer<Recording> write) {
+        shots.add(new Shot(steps.size(), isIdle, write));
+        steps.add(step);
+        lines = new LinkedHashSet<>();
+    }
+
+    // The film.
+
+    @Override
+    public List<Step> steps() {
+        return steps;
+    }
+
+    @Override
+    public Set<Line> lines() {
+        return allLines;
+    }
+
+    @Override
+    public String printed() {
+        return printed.toString(UTF_8);
+    }
+
+    @Override
+    public String recording(
+            String title, String failure, int wrongStep, String why, IntFunction<List<Excerpt>> excerpts) {
+        var recording = new Recording(new Recording.Heading(title, "", failure, ""));
+        for (Shot shot : shots) {
+            boolean isWrong = shot.step() >= 0 && shot.step() == wrongStep;
+            if (isWrong || !shot.isIdle()) {
+                shot.write().accept(recording);
+                if (shot.step() >= 0) {
+                    recording.ran(excerpts.apply(shot.step()).stream()
+                            .map(ran -> new Recording.Ran(ran.type(), ran.method(), ran.from(), ran.to(), ran.lines()))
+                            .toList());
+                }
+                if (isWrong) {
+                    recording.suspect(why);
+                }
+            }
+        }
+        recording.failed(failure);
+        return recording.toString();
+    }
+}

@@ -1,0 +1,83 @@
+package io.raftkv.raft.exercise.judge;
+
+import io.raftkv.jepsen.explore.Search;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+
+/**
+ * Runs one core. An examiner has a class loader of its own, with that core and with everything that uses it, so nothing
+ * here mentions a class of the core. Used by one thread.
+ */
+public interface Examiner {
+
+    /** The {@link Step#event} of a tick. */
+    String TICK = "looks at its timer";
+
+    /**
+     * How a core has failed.
+     *
+     * @param trial what shows it; empty if a search found a way that servers with one common clock cannot repeat
+     * @param guarantee the name of the broken guarantee; empty if something else went wrong
+     * @param what what happened instead
+     */
+    record Failure(Optional<Trial> trial, String guarantee, String what) {}
+
+    /** A line of the core, from 1, in the file of a class. */
+    record Line(String type, int number) {}
+
+    /**
+     * One step of a server, its start, or a fault that hits it.
+     *
+     * @param server its id
+     * @param event what it handled, in words after its name; empty if it only sent what had become ready
+     * @param actions everything that it did, in words after its name
+     * @param timer when its election timer runs out, in nanoseconds, if the step has reset it; otherwise 0
+     * @param rules names of the rules that the core says it has applied, in order
+     * @param lines the lines that ran, in the order in which each first did
+     */
+    record Step(long server, String event, List<String> actions, long timer, List<String> rules, Set<Line> lines) {}
+
+    /** A method to show beside a step, and the lines of it that ran. */
+    record Excerpt(String type, String method, int from, int to, List<Integer> lines) {}
+
+    /** What happened in a trial. */
+    interface Film {
+
+        /** The steps of all servers, in order. */
+        List<Step> steps();
+
+        /** All lines that ran, also outside of steps. */
+        Set<Line> lines();
+
+        /** The end of what the core has printed. */
+        String printed();
+
+        /**
+         * The film as a recording for the explorer.
+         *
+         * @param wrongStep position in {@link #steps} of the step at which the page opens, or -1 for the failure
+         * @param why what is wrong in that step
+         * @param excerpts the code to show beside the step at each position
+         */
+        String recording(String title, String failure, int wrongStep, String why, IntFunction<List<Excerpt>> excerpts);
+    }
+
+    /** Runs a trial. */
+    Optional<Failure> run(Trial trial);
+
+    /** Visits all states within the bounds of a search. */
+    Optional<Failure> search(Search search, boolean hasPreVote);
+
+    /** Lets random things happen to a cluster. The trial of a failure has only the actions that it needs. */
+    Optional<Failure> runAtRandom(long seed, boolean hasPreVote);
+
+    /**
+     * Runs a trial and records it.
+     *
+     * @param lead the steps of another core in the same trial, or none. This core then draws the same election timeouts
+     *     and sends in the same order, so the two runs part only where the cores really differ
+     */
+    Film film(Trial trial, List<Step> lead);
+}

@@ -1,0 +1,144 @@
+package io.raftkv.raft.exercise.judge;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.InsnList;
+import org.objectweb.asm.tree.InsnNode;
+import org.objectweb.asm.tree.JumpInsnNode;
+import org.objectweb.asm.tree.LabelNode;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.LineNumberNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+
+/**
+ * Rewrites class files so that they report to {@code inside.Camera}. Tests, scenarios and searches are thus recorded in
+ * the same way, and neither they nor the student's code need to know about it.
+ */
+final class Probes {
+
+    private static final String CAMERA = "io/raftkv/raft/exercise/inside/Camera";
+    private static final String RAFT = "io/raftkv/raft/core/Raft";
+    private static final String SERVER = "io/raftkv/raft/world/ModelServer";
+
+    /** Calls that go through the camera, which has a static method of the same name for each. */
+    private static final List<String> WATCHED =
+            List.of(RAFT + ".step", RAFT + ".replicate", SERVER + ".crash", SERVER + ".slowDown");
+
+    /** Calls after which a run could not be repeated, or the judge could not go on. */
+    private static final Pattern IMPURE = Pattern.compile("java/("
+            + "lang/System\\.(nanoTime|currentTimeMillis|exit)|lang/Math\\.random|time/\\w+\\.now"
+            + "|util/(Splittable)?Random\\.<init>|util/concurrent/(ThreadLocalRandom|Executors|CompletableFuture).*"
+            + "|lang/(Thread|Runtime|Process).*|io/(File|InputStream).*|util/(Scanner|Timer).*|nio/file/.*|net/.*)");
+
+    private Probes() {}
+
+    /** The same class, whose steps of servers are recorded. */
+    static byte[] aroundSteps(byte[] classFile) {
+        String constants = new String(classFile, ISO_8859_1);
+        if (!constants.contains(RAFT) && !constants.contains(SERVER)) {
+            return classFile;
+        }
+        ClassNode type = read(classFile);
+        type.methods.forEach(method -> watchCalls(method.instructions));
+        return write(type);
+    }
+
+    /** The same class of a student's core, which also reports each line that runs, and prints to the camera. */
+    static byte[] onEachLine(byte[] classFile) {
+        ClassNode type = read(classFile);
+        String file = type.sourceFile.replace(".java", "");
+        type.methods.forEach(method -> watchLines(file, method.instructions));
+        return write(type);
+    }
+
+    /** One message for each place where a class reads a clock, draws its own random numbers, or does I/O. */
+    static List<String> impurities(byte[] classFile) {
+        ClassNode type = read(classFile);
+        var found = new ArrayList<String>();
+        for (var method : type.methods) {
+            int line = 0;
+            for (AbstractInsnNode node : method.instructions) {
+                if (node instanceof LineNumberNode number) {
+                    line = number.line;
+                } else if (node instanceof MethodInsnNode call
+                        && IMPURE.matcher(call.owner + "." + call.name).matches()) {
+                    found.add(type.sourceFile + ":" + line + ": " + call.owner.replace('/', '.')
+                            + (call.name.equals("<init>") ? "" : "." + call.name)
+                            + " is not allowed, because every run must be repeatable. The core has no threads and no"
+                            + " I/O; use raft.now() for the time, and raft.newElectionDeadline() for a random timeout");
+                }
+            }
+        }
+        return found;
+    }
+
+    private static void watchCalls(InsnList code) {
+        for (AbstractInsnNode node : code.toArray()) {
+            if (!(node instanceof MethodInsnNode call)) {
+                continue;
+            }
+            String name = call.owner + "." + call.name;
+            if (WATCHED.contains(name)) {
+                code.set(call, camera(call.name, "(L" + call.owner + ";" + call.desc.substring(1)));
+            } else if (name.equals(RAFT + ".<init>")) {
+                code.insert(call, camera("started", "(L" + RAFT + ";)V"));
+                code.insert(call, new InsnNode(Opcodes.DUP));
+            } else if (name.equals(RAFT + ".newElectionDeadline")) {
+                code.insert(call, camera("drawn", "(J)J"));
+            }
+        }
+    }
+
+    private static void watchLines(String file, InsnList code) {
+        var passed = new HashSet<LabelNode>();
+        int line = 0;
+        boolean isNewLine = false;
+        for (AbstractInsnNode node : code.toArray()) {
+            if (node instanceof LabelNode label) {
+                passed.add(label);
+            } else if (node instanceof LineNumberNode number) {
+                line = number.line;
+                isNewLine = true;
+            } else if (node.getOpcode() >= 0 && node.getOpcode() != Opcodes.NEW) { // frames refer to a NEW by its label
+                boolean closesLoop = node instanceof JumpInsnNode jump && passed.contains(jump.label);
+                if (isNewLine || closesLoop) {
+                    code.insertBefore(node, new LdcInsnNode(file));
+                    code.insertBefore(node, new LdcInsnNode(line));
+                    code.insertBefore(node, camera("line", "(Ljava/lang/String;I)V"));
+                }
+                isNewLine = false;
+                if (node instanceof FieldInsnNode field
+                        && field.owner.equals("java/lang/System")
+                        && field.desc.equals("Ljava/io/PrintStream;")) {
+                    code.set(field, camera("out", "()Ljava/io/PrintStream;"));
+                }
+            }
+        }
+    }
+
+    private static MethodInsnNode camera(String method, String descriptor) {
+        return new MethodInsnNode(Opcodes.INVOKESTATIC, CAMERA, method, descriptor);
+    }
+
+    private static ClassNode read(byte[] classFile) {
+        var type = new ClassNode();
+        new ClassReader(classFile).accept(type, 0);
+        return type;
+    }
+
+    private static byte[] write(ClassNode type) {
+        var writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+        type.accept(writer);
+        return writer.toByteArray();
+    }
+}

@@ -1,0 +1,185 @@
+package io.raftkv.raft.exercise.judge;
+
+import static io.raftkv.raft.mistake.Replacement.ofCore;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.raft.exercise.course.Core;
+import io.raftkv.raft.exercise.course.Course;
+import io.raftkv.raft.exercise.course.Exercise;
+import io.raftkv.raft.mistake.Replacement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** Each check compiles a core, so a build tries only some. With {@code -Draftkv.exercises.all=true} it tries all. */
+class JudgeTest {
+
+    private static final boolean TRIES_ALL = Boolean.getBoolean("raftkv.exercises.all");
+
+    private static final Exercise ELECTIONS = Course.named("elections");
+
+    static final List<WrongSolution> WRONG = TRIES_ALL
+            ? WrongSolution.ALL
+            : List.of(
+                    WrongSolution.VOTES_WITHOUT_LOGS,
+                    WrongSolution.COMPARES_INDEX_ONLY,
+                    WrongSolution.COUNTS_OLD_COPIES,
+                    WrongSolution.ACKNOWLEDGES_EARLY);
+
+    static final List<String> SOLVED = Course.EXERCISES.stream()
+            .filter(exercise -> TRIES_ALL || exercise.name().equals("persistence"))
+            .map(Exercise::name)
+            .toList();
+
+    static final List<String> BUG_HUNTS = Course.EXERCISES.stream()
+            .filter(Exercise::isBugHunt)
+            .map(Exercise::name)
+            .limit(TRIES_ALL ? Long.MAX_VALUE : 1)
+            .toList();
+
+    @ParameterizedTest
+    @FieldSource("SOLVED")
+    void projectsOwnCodePasses(String exercise) throws IOException {
+        assertThat(check(Course.named(exercise), Core.ofProject())).isEqualTo(new Verdict.Passed());
+    }
+
+    @ParameterizedTest
+    @FieldSource("WRONG")
+    void wrongSolutionIsShownWithItsRuleAndItsMethod(WrongSolution wrong) throws IOException {
+        Exercise exercise = Course.named(wrong.exercise());
+        var step = failed(check(exercise, writtenByAStudent(exercise, wrong.core())))
+                .wrongStep()
+                .orElseThrow();
+
+        assertThat(step.rule()).contains(wrong.rule());
+        assertThat(step.code().getFirst().type() + "." + step.code().getFirst().method())
+                .isEqualTo(wrong.method());
+    }
+
+    @Test
+    void pageForTeachersListsThreeMisunderstandingsOfEachExercise() throws IOException {
+        var byExercise = WrongSolution.ALL.stream().collect(Collectors.groupingBy(WrongSolution::exercise));
+        String page = Files.readString(Path.of("teaching.md"));
+
+        assertThat(Course.EXERCISES)
+                .filteredOn(exercise -> !exercise.isBugHunt())
+                .allSatisfy(
+                        exercise -> assertThat(byExercise.get(exercise.name())).hasSizeGreaterThanOrEqualTo(3));
+        for (WrongSolution wrong : WrongSolution.ALL) {
+            assertThat(page).contains(wrong.misunderstanding());
+            assertThat(wrong.core().files()).isNotEqualTo(Core.ofProject().files());
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("BUG_HUNTS")
+    void bugHuntShowsABrokenGuaranteeButNotItsCause(String name) throws IOException {
+        Exercise hunt = Course.named(name);
+        var failed = failed(check(hunt, hunt.cutFrom(Core.ofProject())));
+
+        assertThat(failed.where()).startsWith("a run of");
+        assertThat(failed.promise()).containsAnyOf("Figure 3", "Linearizable reads");
+        assertThat(failed.wrongStep()).isEmpty();
+        assertThat(failed.page()).isPresent();
+    }
+
+    /** It names no rules, sends in another order, and draws more random numbers, which changes all later timeouts. */
+    @Test
+    void correctSolutionInAnotherStylePasses() throws IOException {
+        assertThat(check(ELECTIONS, inAnotherStyle())).isEqualTo(new Verdict.Passed());
+    }
+
+    @Test
+    void anotherStyleIsNotTakenForTheWrongStep() throws IOException {
+        var core = inAnotherStyle()
+                .with(List.of(ofCore(
+                        "core.Follower",
+                        "raft.mayStand() ? raft.campaign() : becomeFollower(raft)",
+                        "raft.campaign()")));
+        var step = failed(check(ELECTIONS, core)).wrongStep().orElseThrow();
+
+        assertThat(step.code().getFirst().type()).isEqualTo("Follower");
+        assertThat(step.difference().getFirst()).contains("becomes pre-candidate");
+    }
+
+    @Test
+    void unwrittenMethodIsNamedInsteadOfAFailure() throws IOException {
+        assertThat(check(ELECTIONS, ELECTIONS.cutFrom(Core.ofProject())))
+                .isInstanceOfSatisfying(
+                        Verdict.Unwritten.class,
+                        unwritten -> assertThat(unwritten.method()).isEqualTo("onTick"));
+    }
+
+    @Test
+    void endlessLoopIsStoppedWithItsLine() throws IOException {
+        assertThat(failed(checkCounting("while (response.voteGranted()) {}")).what())
+                .containsPattern("endless loop at .*Candidate.java:\\d+");
+    }
+
+    @Test
+    void exceptionIsShownWithItsLineAndWhatTheCodePrinted() throws IOException {
+        var failed =
+                failed(checkCounting("System.out.println(\"from \" + response.from()); int[] none = {}; none[0]++;"));
+
+        assertThat(failed.what()).containsPattern("throws ArrayIndexOutOfBoundsException .* at Candidate.java:\\d+");
+        assertThat(failed.printed().lines()).containsExactly("from 1");
+    }
+
+    @Test
+    void clockOrRandomNumbersOfItsOwnAreRefused() throws IOException {
+        assertThat(checkCounting("System.nanoTime(); new java.util.Random();"))
+                .isInstanceOfSatisfying(
+                        Verdict.NotRunnable.class,
+                        refused -> assertThat(refused.errors())
+                                .hasSize(2)
+                                .allMatch(error -> error.matches("Candidate.java:\\d+: .* is not allowed.*")));
+    }
+
+    @Test
+    void projectsClassDoesNotStandInForADeletedOne() throws IOException {
+        var files = new TreeMap<>(Core.ofProject().files());
+        files.remove("Candidate");
+
+        assertThat(check(ELECTIONS, new Core(files))).isInstanceOf(Verdict.NotRunnable.class);
+    }
+
+    private static Core inAnotherStyle() {
+        return Core.ofProject()
+                .with(List.of(
+                        ofCore("core.Candidate", "raft.fired(Rule.START_ELECTION);", "raft.newElectionDeadline();"),
+                        ofCore("core.Candidate", "raft.otherVoters()", "raft.otherVoters().reversed()"),
+                        ofCore("core.Raft", "fired(Rule.GRANT_VOTE);", "")));
+    }
+
+    /** No method of the exercise has the project's text, so the judge cannot find the wrong one by comparing texts. */
+    private static Core writtenByAStudent(Exercise exercise, Core core) {
+        Core written = core;
+        for (Core.Method projects : exercise.solution()) {
+            Core.Method method = written.versionOf(projects).orElseThrow();
+            written = written.withBody(method, method.body().replaceFirst("\\{", "{ // mine"));
+        }
+        return written;
+    }
+
+    /** Checks a core that runs this code before it counts a vote. */
+    private static Verdict checkCounting(String code) throws IOException {
+        Replacement change =
+                ofCore("core.Candidate", "if (response.voteGranted()) {", code + " if (response.voteGranted()) {");
+        return check(ELECTIONS, Core.ofProject().with(List.of(change)));
+    }
+
+    private static Verdict check(Exercise exercise, Core core) throws IOException {
+        return Judge.check(exercise, core, passed -> {});
+    }
+
+    private static Verdict.Failed failed(Verdict verdict) {
+        assertThat(verdict).isInstanceOf(Verdict.Failed.class);
+        return (Verdict.Failed) verdict;
+    }
+}
