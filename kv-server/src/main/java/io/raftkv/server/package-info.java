@@ -10,9 +10,10 @@
  * <tr><th>package</th><th>what is there</th></tr>
  * <tr><td>{@code store}, {@code store.rocksdb}, {@code store.memory}</td><td>sorted keys and values: the interface and its
  *     two implementations</td></tr>
- * <tr><td>{@code mvcc}</td><td>revisions, ranges, transactions, compaction</td></tr>
+ * <tr><td>{@code mvcc}</td><td>revisions, ranges, transactions, compaction; the records of leases, and the deletion of
+ *     their keys</td></tr>
  * <tr><td>{@code rights}</td><td>users, roles, and who may do what</td></tr>
- * <tr><td>{@code state}</td><td>what the log entries change: the state machine, with the records of leases, users,
+ * <tr><td>{@code state}</td><td>what the log entries change: the state machine, with the records of users,
  *     sessions, members and alarms</td></tr>
  * <tr><td>{@code bbolt}, {@code backup}</td><td>etcd's file format, and backups in it</td></tr>
  * <tr><td>{@code kv}</td><td>the path of a request: checks, quota, log or local read</td></tr>

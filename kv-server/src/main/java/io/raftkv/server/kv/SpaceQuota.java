@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 
 /**
  * The maximum size of this member's store. This member refuses a request that might exceed it, and raises the alarm
- * NOSPACE, which makes all members refuse such requests until an operator clears it.
+ * NOSPACE, which makes all members refuse such requests until an operator clears it. {@link ReplicatedStore} asks
+ * {@link #admits} before it proposes a request.
  *
  * <p>Asking the store for its size for each request would be slow. So this class adds the sizes of the requests to the
  * last measured size, and measures again only when the sum reaches the quota. Safe for use by any thread.

@@ -1,6 +1,7 @@
 /**
  * Leases: keys that are deleted when their client stops renewing them. The replicated store contains the leases and
- * their keys; this package measures the time.
+ * their keys; this package measures the time. When a lease ends, {@link io.raftkv.server.mvcc.RevisionWriter#revoke}
+ * deletes its keys.
  *
  * <p>Granting, renewing, revoking and ending a lease are log entries. A renewal therefore counts only when a majority
  * has stored it, but a client can send it to any member. Every member knows all leases and their last renewals, so each

@@ -39,7 +39,7 @@ public final class BatchLeases {
         news.add(listener -> listener.recorded(lease));
     }
 
-    /** Removes a lease. Its keys must have been detached before. */
+    /** Removes a lease's record. {@link RevisionWriter#revoke} deletes and detaches its keys before. */
     public void end(long id) {
         count--;
         LeaseRecords.remove(transaction, id);
