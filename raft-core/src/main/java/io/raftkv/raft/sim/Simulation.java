@@ -1,6 +1,7 @@
 package io.raftkv.raft.sim;
 
 import java.time.Duration;
+import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -21,8 +22,17 @@ public class Simulation {
     private static final int WAKE_UPS_PER_STALL = 200;
     private static final long LARGEST_READING = 1_000_000_000_000L;
 
+    /** Events with the same time are processed in the order in which they were scheduled. */
+    private record Event(long time, long order, Runnable action) implements Comparable<Event> {
+        @Override
+        public int compareTo(Event other) {
+            return time != other.time ? Long.compare(time, other.time) : Long.compare(order, other.order);
+        }
+    }
+
     private final long seed;
-    private final EventQueue events = new EventQueue();
+    private final PriorityQueue<Event> events = new PriorityQueue<>();
+    private long scheduled;
     private long now;
     private long executed;
 
@@ -85,24 +95,25 @@ public class Simulation {
      * scheduled.
      */
     public void schedule(long delayNanos, Runnable action) {
-        events.add(now + Math.max(0, delayNanos), action);
+        events.add(new Event(now + Math.max(0, delayNanos), scheduled++, action));
     }
 
     /** Advances the time to the next event and processes it. Returns false if there is none. */
     public boolean step() {
-        if (events.isEmpty()) {
+        Event next = events.poll();
+        if (next == null) {
             return false;
         }
-        now = events.nextTime();
+        now = next.time();
         executed++;
-        events.remove().run();
+        next.action().run();
         return true;
     }
 
     /** Advances the time by {@code duration}, and processes all events until then. */
     public void runFor(Duration duration) {
         long end = now + duration.toNanos();
-        while (!events.isEmpty() && events.nextTime() <= end) {
+        while (hasEventUntil(end)) {
             step();
         }
         now = end;
@@ -116,12 +127,16 @@ public class Simulation {
     public boolean runUntil(BooleanSupplier condition, Duration limit) {
         long end = now + limit.toNanos();
         while (!condition.getAsBoolean()) {
-            if (events.isEmpty() || events.nextTime() > end) {
+            if (!hasEventUntil(end)) {
                 now = end;
                 return condition.getAsBoolean();
             }
             step();
         }
         return true;
+    }
+
+    private boolean hasEventUntil(long time) {
+        return !events.isEmpty() && events.element().time() <= time;
     }
 }
