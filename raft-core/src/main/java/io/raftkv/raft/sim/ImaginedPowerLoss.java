@@ -7,10 +7,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Asks what would remain of an election and of committed entries if all servers lost power now. No server notices it.
+ * Checks that an election and the committed entries would survive if all servers lost power now. The check uses copies
+ * of the disks, so it does not affect the servers.
  *
- * <p>A promise that a server has not stored, or that too few servers have made, does no harm until a certain server fails
- * within a certain millisecond and another one then wins an election. Here it is enough that this could happen.
+ * <p>A vote or an entry that was not stored, or stored by too few servers, causes a real violation only if a certain
+ * server fails within a certain millisecond and another one then wins an election. Random faults rarely hit that moment,
+ * so this class reports a violation as soon as it is possible.
  */
 final class ImaginedPowerLoss {
 

@@ -3,6 +3,7 @@ package io.raftkv.raft.sim;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -11,31 +12,25 @@ import java.util.Set;
  */
 public enum PartitionKind {
     /** The first server is isolated. */
-    PARTITION_ONE("partition-one"),
+    PARTITION_ONE,
 
     /** The first half, which is the smaller one, and the rest cannot reach each other. */
-    PARTITION_HALF("partition-half"),
+    PARTITION_HALF,
 
     /** With all servers in a ring, each hears a majority around it, and no two hear the same majority. */
-    MAJORITIES_RING("majorities-ring"),
+    MAJORITIES_RING,
 
     /** The first server is the only one that hears both halves of the others. */
-    BRIDGE("bridge"),
+    BRIDGE,
 
     /** The first server hears the others, but they do not hear it. */
-    ONE_WAY_MUTE("one-way-mute"),
+    ONE_WAY_MUTE,
 
     /** The others hear the first server, but it does not hear them. */
-    ONE_WAY_DEAF("one-way-deaf"),
+    ONE_WAY_DEAF,
 
     /** Each of the chosen servers is isolated; meant for the leaders. */
-    PRIMARIES("primaries");
-
-    private final String text;
-
-    PartitionKind(String text) {
-        this.text = text;
-    }
+    PRIMARIES;
 
     /** The links to cut now. The servers of {@code order} come first, followed by all others. */
     public Set<Link> cut(Cluster cluster, List<Target> order) {
@@ -57,12 +52,12 @@ public enum PartitionKind {
     }
 
     static boolean isKind(String text) {
-        return Arrays.stream(values()).anyMatch(kind -> kind.text.equals(text));
+        return Arrays.stream(values()).anyMatch(kind -> kind.toString().equals(text));
     }
 
     static PartitionKind parse(String text) {
         return Arrays.stream(values())
-                .filter(kind -> kind.text.equals(text))
+                .filter(kind -> kind.toString().equals(text))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "unknown partition '" + text + "', expected one of " + Arrays.toString(values())));
@@ -70,6 +65,6 @@ public enum PartitionKind {
 
     @Override
     public String toString() {
-        return text;
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

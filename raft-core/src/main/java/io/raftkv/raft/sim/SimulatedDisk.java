@@ -31,6 +31,14 @@ public final class SimulatedDisk implements Disk {
         OFF
     }
 
+    /** The effect of a force. */
+    private enum Forcing {
+        WORKS,
+        FAILS_ONCE,
+        FAILS,
+        IS_A_LIE
+    }
+
     private static final long UNLIMITED = Long.MAX_VALUE;
 
     private final String name;
@@ -156,11 +164,6 @@ public final class SimulatedDisk implements Disk {
     /** From now on, the duration of a force depends on the bytes written since the last one. */
     public void limitSpeed(long newBytesPerSecond) {
         bytesPerSecond = newBytesPerSecond;
-    }
-
-    /** This many bytes were written to a file. */
-    void written(long bytes) {
-        unforcedBytes += bytes;
     }
 
     /** From now on, the disk has room for only this many more bytes. A larger write fails after filling the disk. */
@@ -337,8 +340,8 @@ public final class SimulatedDisk implements Disk {
         forces++;
         nanosSpent += nanosPerForce + (long) (unforcedBytes * 1e9 / bytesPerSecond);
         unforcedBytes = 0;
-        if (forcing.fails()) {
-            forcing = forcing.next();
+        if (forcing == Forcing.FAILS_ONCE || forcing == Forcing.FAILS) {
+            forcing = forcing == Forcing.FAILS_ONCE ? Forcing.WORKS : forcing;
             throw failed(path, "Input/output error");
         }
         power = power == Power.FAILS ? Power.OFF : power; // so this force would never return
@@ -378,18 +381,18 @@ public final class SimulatedDisk implements Disk {
         return power == Power.OFF;
     }
 
-    /** Whether the next write of more than one byte is torn. */
-    boolean isAboutToTear() {
-        return tearsNextWrite;
-    }
-
-    /** The power fails while the bytes of {@code file} from {@code from} to {@code to} are being written. */
-    void tear(StoredBytes file, int from, int to) {
-        power = Power.OFF;
-        tearsNextWrite = false;
-        tornWrites++;
-        errors++;
-        file.tear(from, random.nextInt(from + 1, to), random);
-        onTornWrite.run();
+    /** The bytes of {@code file} from {@code from} to {@code to} were written. The power may fail during this write. */
+    void written(StoredBytes file, int from, int to) {
+        unforcedBytes += to - from;
+        if (isWithoutPower()) {
+            file.failToForce();
+        } else if (tearsNextWrite && to - from > 1) {
+            power = Power.OFF;
+            tearsNextWrite = false;
+            tornWrites++;
+            errors++;
+            file.tear(from, random.nextInt(from + 1, to), random);
+            onTornWrite.run();
+        }
     }
 }

@@ -4,7 +4,6 @@ import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.StepObserver;
-import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,7 @@ final class SimulatedEnvironment implements Environment {
     private final Simulation simulation;
     private final RandomGenerator random;
     private final SimulatedDisk disk;
-    private final DiskTime diskTime;
+
     private final SimulatedClock clock;
     private final Transport transport;
     private final StepObserver observer;
@@ -35,6 +34,9 @@ final class SimulatedEnvironment implements Environment {
     private final List<SimulatedLoop> loops = new ArrayList<>();
     private @Nullable SimulatedLoop logWriter;
     private Life life = Life.RUNS;
+
+    /** The loop whose body is running; null between runs. */
+    private @Nullable SimulatedLoop running;
 
     /**
      * The environment of a server that starts now. {@code afterEach} is called after each of its events, for checks.
@@ -50,7 +52,7 @@ final class SimulatedEnvironment implements Environment {
         this.simulation = simulation;
         this.random = random;
         this.disk = disk;
-        this.diskTime = new DiskTime(disk);
+
         this.clock = clock;
         this.transport = transport;
         this.observer = observer;
@@ -61,7 +63,7 @@ final class SimulatedEnvironment implements Environment {
 
     @Override
     public long nanoTime() {
-        return clock.readingAt(simulation.now() + diskTime.ahead());
+        return clock.readingAt(simulation.now() + (running == null ? 0 : running.nanosAhead()));
     }
 
     @Override
@@ -70,7 +72,7 @@ final class SimulatedEnvironment implements Environment {
     }
 
     @Override
-    public Disk disk() {
+    public SimulatedDisk disk() {
         return disk;
     }
 
@@ -100,16 +102,17 @@ final class SimulatedEnvironment implements Environment {
         return clock;
     }
 
-    DiskTime diskTime() {
-        return diskTime;
-    }
-
     boolean letsRun(SimulatedLoop loop) {
         return life == Life.RUNS || (life == Life.WAITS_FOR_DISK && loop != logWriter);
     }
 
-    void afterEach() {
+    /** Runs the body of a loop and then the checks. Returns the time at which the body wants to run again. */
+    long run(SimulatedLoop loop, LoopBody body) {
+        running = loop;
+        long deadline = body.run(nanoTime());
+        running = null;
         afterEach.run();
+        return deadline;
     }
 
     /** The delay until a thread or a disk starts to work. */

@@ -30,12 +30,7 @@ record SimulatedFile(SimulatedDisk disk, String path, StoredBytes content) imple
             content.write(source, at);
             at += length;
         }
-        disk.written(at - position);
-        if (disk.isWithoutPower()) {
-            content.failToForce();
-        } else if (disk.isAboutToTear() && at - position > 1) {
-            disk.tear(content, Math.toIntExact(position), at);
-        }
+        disk.written(content, Math.toIntExact(position), at);
     }
 
     /** How many bytes of disk space are missing to extend the file to {@code end}. */

@@ -8,6 +8,10 @@ import java.util.List;
 /**
  * A loop as a series of events. It runs shortly after it was woken, or when the server's clock shows the time that its
  * body requested. It does not run before a slow disk would have finished the work of the last run.
+ *
+ * <p>A run takes no virtual time, even on a slow disk. So it is scheduled for the moment at which its force should be
+ * complete, and no other server sees its work earlier. The body sees a clock that starts earlier by the duration of the
+ * force.
  */
 final class SimulatedLoop implements Loop {
 
@@ -34,11 +38,14 @@ final class SimulatedLoop implements Loop {
     /** When the disk has finished the work of the last run, in virtual time. */
     private long diskReadyAt;
 
-    /** Whether every force was slow then. Once that is repaired, the rest of the work is done at once. */
+    /** Whether the disk was slow in the last run. If it is repaired, the remaining work needs no time. */
     private boolean diskWasSlow;
 
     /** Whether this loop has ever forced the disk. If so, its next run is assumed to do so again. */
     private boolean forces;
+
+    /** The disk's total time at which the current run has caught up with virtual time. */
+    private long diskNanosAwaited;
 
     SimulatedLoop(SimulatedEnvironment environment, Simulation simulation, LoopBody body) {
         this.environment = environment;
@@ -79,14 +86,14 @@ final class SimulatedLoop implements Loop {
         }
         long byClock =
                 deadline == LoopBody.WHEN_WOKEN ? NEVER : environment.clock().timeOf(deadline);
-        boolean isRepaired = diskWasSlow && environment.diskTime().nanosPerForce() == 0;
+        boolean isRepaired = diskWasSlow && environment.disk().nanosPerForce() == 0;
         long readyAt = isRepaired ? awakeAt : Math.max(awakeAt, diskReadyAt);
         long byDisk = awakeAt == NEVER ? NEVER : readyAt + nanosToAwait();
         return Math.max(simulation.now(), Math.min(byClock, byDisk));
     }
 
     private long nanosToAwait() {
-        return forces ? environment.diskTime().nanosPerForce() : 0;
+        return forces ? environment.disk().nanosPerForce() : 0;
     }
 
     private void ring() {
@@ -103,13 +110,18 @@ final class SimulatedLoop implements Loop {
 
     private void runNow(long nanosAwaited) {
         awakeAt = NEVER;
-        DiskTime diskTime = environment.diskTime();
-        diskTime.begin(nanosAwaited);
-        deadline = body.run(environment.nanoTime());
-        diskReadyAt = simulation.now() + diskTime.end();
-        diskWasSlow = diskTime.nanosPerForce() > 0;
-        forces |= diskTime.hasForced();
-        environment.afterEach();
+        SimulatedDisk disk = environment.disk();
+        long forcesBefore = disk.forces();
+        diskNanosAwaited = disk.nanosSpent() + nanosAwaited;
+        deadline = environment.run(this, body);
+        diskReadyAt = simulation.now() + Math.max(0, nanosAhead());
+        diskWasSlow = disk.nanosPerForce() > 0;
+        forces |= disk.forces() != forcesBefore;
+    }
+
+    /** How far the running body is ahead of virtual time, in nanoseconds; negative if it is behind. */
+    long nanosAhead() {
+        return environment.disk().nanosSpent() - diskNanosAwaited;
     }
 
     /** Runs the body a last time before the server ends, as if its current work had just been finished. */

@@ -20,7 +20,7 @@ public final class SimulatedNetwork {
 
     private final Simulation simulation;
     private final Trace trace;
-    private final Map<Long, Transport.Receiver> receivers = new HashMap<>();
+    private final Map<Long, SimulatedTransport> receivers = new HashMap<>();
     private final Map<Link, SimulatedLink> links = new HashMap<>();
     private final Set<Long> unplugged = new HashSet<>();
     private Predicate<Parcel> holds = parcel -> false;
@@ -137,11 +137,11 @@ public final class SimulatedNetwork {
         return new SimulatedTransport(server, this);
     }
 
-    void connect(long server, Transport.Receiver receiver) {
+    void connect(long server, SimulatedTransport receiver) {
         receivers.put(server, receiver);
     }
 
-    void disconnect(long server, Transport.Receiver receiver) {
+    void disconnect(long server, SimulatedTransport receiver) {
         receivers.remove(server, receiver);
     }
 
@@ -170,13 +170,13 @@ public final class SimulatedNetwork {
     }
 
     private void arrived(Parcel parcel) {
-        Transport.Receiver receiver = receivers.get(parcel.to());
+        SimulatedTransport receiver = receivers.get(parcel.to());
         if (receiver == null || unplugged.contains(parcel.to())) {
             trace.lost(simulation.now(), parcel, Loss.SERVER_IS_DOWN);
         } else {
             trace.delivered(simulation.now(), parcel);
             deliveredSnapshotParts += parcel instanceof Parcel.OfSnapshot ? 1 : 0;
-            parcel.deliver(receiver);
+            receiver.receive(parcel);
         }
     }
 }

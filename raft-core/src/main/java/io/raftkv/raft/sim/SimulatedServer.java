@@ -6,12 +6,10 @@ import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
-import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +108,7 @@ public final class SimulatedServer<R> {
         refused = false;
         damagesAtStart = disk.damages();
         var environment = new SimulatedEnvironment(
-                simulation, random, disk, clock, network.transportOf(id), observer(), this::check);
+                simulation, random, disk, clock, network.transportOf(id), trace.observer(simulation), this::check);
         disk.onTornWrite(() -> endInTheMiddleOfAWrite(environment));
         long errorsBefore = disk.errors();
         try {
@@ -118,8 +116,7 @@ public final class SimulatedServer<R> {
             RaftNode<R> node =
                     RaftNode.start(newConfig, environment, new ObservedStateMachine<>(stateMachine, onApply), noMeters);
             running = new Running<>(environment, node);
-            CompletionStage<Void> failure = node.failure();
-            failure.exceptionally(cause -> {
+            node.failure().exceptionally(cause -> {
                 stopped(environment, cause, errorsBefore);
                 return null;
             });
@@ -247,24 +244,6 @@ public final class SimulatedServer<R> {
 
     private void end(String how) {
         trace.ended(simulation.now(), id, how);
-    }
-
-    /** Observes the steps only if the trace keeps them. */
-    private StepObserver observer() {
-        if (!trace.hasSteps()) {
-            return StepObserver.NONE;
-        }
-        return new StepObserver() {
-            @Override
-            public void started(Start start) {
-                trace.started(simulation.now(), start);
-            }
-
-            @Override
-            public void stepped(Step step) {
-                trace.stepped(simulation.now(), step);
-            }
-        };
     }
 
     private void note(String what) {

@@ -1,5 +1,7 @@
 package io.raftkv.raft.sim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.Transport;
@@ -33,21 +35,14 @@ final class SimulatedTransport implements Transport {
 
     @Override
     public void start(Receiver newReceiver) {
-        var listening = new Receiver() {
-            @Override
-            public void receive(Message message) {
-                heardFrom.add(message.from());
-                newReceiver.receive(message);
-            }
+        receiver = newReceiver;
+        network.connect(self, this);
+    }
 
-            @Override
-            public void receive(SnapshotPart part) {
-                heardFrom.add(part.from());
-                newReceiver.receive(part);
-            }
-        };
-        receiver = listening;
-        network.connect(self, listening);
+    /** Passes on a message that has arrived. */
+    void receive(Parcel parcel) {
+        heardFrom.add(parcel.from());
+        parcel.deliver(requireNonNull(receiver));
     }
 
     @Override
@@ -84,9 +79,7 @@ final class SimulatedTransport implements Transport {
 
     @Override
     public void close() {
-        if (receiver != null) {
-            network.disconnect(self, receiver);
-            receiver = null;
-        }
+        network.disconnect(self, this);
+        receiver = null;
     }
 }

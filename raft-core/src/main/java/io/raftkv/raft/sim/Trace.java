@@ -115,24 +115,30 @@ public final class Trace {
         return trace;
     }
 
-    boolean hasSteps() {
-        return hasSteps;
-    }
-
     /** Sets how to find out which servers are running, and in which states. */
     void observe(Supplier<List<StepObserver.Start>> runningServers) {
         running = runningServers;
     }
 
-    void started(long time, StepObserver.Start start) {
-        addRunning(time);
-        add(new Event.Started(time, start));
-    }
-
-    void stepped(long time, StepObserver.Step step) {
-        if (!addRunning(time)) {
-            add(new Event.Stepped(time, step));
+    /** An observer for one server, which observes its steps only if this trace keeps them. */
+    StepObserver observer(Simulation simulation) {
+        if (!hasSteps) {
+            return StepObserver.NONE;
         }
+        return new StepObserver() {
+            @Override
+            public void started(Start start) {
+                addRunning(simulation.now());
+                add(new Event.Started(simulation.now(), start));
+            }
+
+            @Override
+            public void stepped(Step step) {
+                if (!addRunning(simulation.now())) {
+                    add(new Event.Stepped(simulation.now(), step));
+                }
+            }
+        };
     }
 
     void ended(long time, long server, String how) {
