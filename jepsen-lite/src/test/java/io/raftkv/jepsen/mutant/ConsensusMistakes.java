@@ -81,8 +81,8 @@ final class ConsensusMistakes {
                     1,
                     ofCore(
                             "node.OutgoingSnapshots",
-                            "listener.snapshotTransferEnded(transfer.request());",
-                            "if (transfer.isComplete()) {\n listener.snapshotTransferEnded(transfer.request());\n }")),
+                            "listener.report(new Input.SnapshotTransferEnded(transfer.request()));",
+                            "if (transfer.isComplete()) {\n listener.report(new Input.SnapshotTransferEnded(transfer.request()));\n }")),
             // A server loses entries that it has acknowledged, or refuses to start. It has replaced the end of its
             // log by the entries of a new leader, and then loses power.
             Mutant.of(

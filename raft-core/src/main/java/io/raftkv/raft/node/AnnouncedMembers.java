@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +22,11 @@ final class AnnouncedMembers {
     private final long self;
     private final Transport transport;
     private final Map<Long, String> given;
-    private final PeerGauges gauges;
+    private final Consumer<Configuration> gauges;
     private Configuration announced = Configuration.NONE;
 
     /** @param given addresses that are tried in addition to those in the configuration */
-    AnnouncedMembers(long self, Transport transport, Map<Long, String> given, PeerGauges gauges) {
+    AnnouncedMembers(long self, Transport transport, Map<Long, String> given, Consumer<Configuration> gauges) {
         this.self = self;
         this.transport = transport;
         this.given = given;
@@ -65,7 +66,7 @@ final class AnnouncedMembers {
         given.forEach((member, address) -> addresses.computeIfPresent(
                 member, (same, known) -> isMoved(known, address) ? known + "," + address : known));
         transport.setPeers(addresses);
-        gauges.observe(announced);
+        gauges.accept(announced);
     }
 
     private static boolean isMoved(String known, String address) {

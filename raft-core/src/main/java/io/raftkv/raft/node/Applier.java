@@ -3,7 +3,6 @@ package io.raftkv.raft.node;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -50,10 +49,9 @@ final class Applier<R> implements LoopBody {
     }
 
     private final ConcurrentLinkedQueue<Job<R>> jobs = new ConcurrentLinkedQueue<>();
-    private final ConcurrentLinkedQueue<Readers> newReaders = new ConcurrentLinkedQueue<>();
 
     /** Reads whose index is not applied yet, in order of arrival. */
-    private final ArrayDeque<Readers> readers = new ArrayDeque<>();
+    private final ConcurrentLinkedQueue<Readers> readers = new ConcurrentLinkedQueue<>();
 
     private final StateMachine<R> stateMachine;
     private final RaftMetrics metrics;
@@ -134,7 +132,7 @@ final class Applier<R> implements LoopBody {
             return;
         }
         waitingReaders.addAndGet(granted.reads().size());
-        newReaders.add(granted);
+        readers.add(granted);
         loop.wake();
     }
 
@@ -231,9 +229,7 @@ final class Applier<R> implements LoopBody {
 
     /** Returns the earliest deadline of the remaining reads. */
     private long serveReaders(long now) {
-        for (Readers next = newReaders.poll(); next != null; next = newReaders.poll()) {
-            readers.add(next);
-        }
+
         long nextDeadline = WHEN_WOKEN;
         Iterator<Readers> all = readers.iterator();
         while (all.hasNext()) {
@@ -270,14 +266,8 @@ final class Applier<R> implements LoopBody {
                         new RaftException.OutcomeUnknown("the server stopped before it applied the command"));
             }
         }
-        for (Readers next = newReaders.poll(); next != null; next = newReaders.poll()) {
-            readers.add(next);
-        }
-        for (Readers next : readers) {
-            next.reads()
-                    .forEach(read ->
-                            read.answer().completeExceptionally(new RaftException.Stopped("the server stopped")));
-        }
+        readers.forEach(
+                next -> next.reads().forEach(read -> read.answer().completeExceptionally(ClientRequests.stopped())));
         readers.clear();
     }
 }

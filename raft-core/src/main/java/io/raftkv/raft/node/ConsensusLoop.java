@@ -100,13 +100,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         this.core = new ObservedCore(raft, environment.observer(), now);
         this.loop = environment.newLoop("raft-consensus", new FailStop(this, onFailure));
         this.maxBytesPerForce = APPENDS_PER_FORCE * config.raft().windows().maxAppendBytes();
-        this.space = new DiskSpace(
-                storage.freeSpace(),
-                stateMachine::mayUseReserve,
-                raft.self(),
-                config.raft().windows().maxAppendBytes(),
-                config.storage().reserveBytes(),
-                2 * config.raft().electionTimeout().toNanos());
+        this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
         this.writer = new LogWriter(storage, maxBytesPerForce, environment, raft.self(), this, metrics, onFailure);
         this.unfinishedWrites = new UnfinishedWrites(writer::submit);
         this.applier = new Applier<>(
@@ -138,7 +132,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 raft.self(),
                 environment.transport(),
                 config.addresses(),
-                new PeerGauges(metrics.registry(), environment, raft.self(), this::status));
+                changed -> metrics.observePeers(changed, this::status, environment::nanoTime));
         metrics.observe(this::status);
         metrics.queue("messages", messages::size);
         metrics.queue("requests", requests::waiting);
@@ -194,7 +188,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     }
 
     /** The status as of the last turn, with the current applied index. */
-    RaftStatus status() {
+    @Override
+    public RaftStatus status() {
         return status.withAppliedIndex(applier.appliedIndex());
     }
 
@@ -245,8 +240,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     }
 
     @Override
-    public void read(Effects.ReadEntries request, List<LogEntry> entries) {
-        complete(() -> step(new Input.EntriesRead(request, entries)));
+    public void report(Input input) {
+        complete(() -> step(input));
     }
 
     @Override
@@ -262,16 +257,6 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             persisting = false;
             compaction.compact(index);
         });
-    }
-
-    @Override
-    public void snapshotTaken(long lastIncludedIndex) {
-        complete(() -> step(new Input.SnapshotTaken(lastIncludedIndex)));
-    }
-
-    @Override
-    public void snapshotTransferEnded(InstallSnapshot request) {
-        complete(() -> step(new Input.SnapshotTransferEnded(request)));
     }
 
     @Override
@@ -338,7 +323,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         participation.observe(raft.log().configuration(), raft.log().commitIndex());
         status = RaftStatus.of(raft, applier.appliedIndex());
         lag.observe(status.commitIndex(), status.appliedIndex(), now);
-        snapshots.observe(raft.currentTerm(), raft.log().commitIndex());
+
         return Math.min(raft.nextDeadline(), requests.nextDeadline());
     }
 

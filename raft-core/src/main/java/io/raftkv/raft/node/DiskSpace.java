@@ -33,34 +33,26 @@ final class DiskSpace {
     private final FreeSpace space;
     private final Predicate<ByteBuffer> mayUseReserve;
     private final long self;
-    private final long neededBytes;
     private final long reserveBytes;
+
+    /** How many bytes must be free for any write to be accepted. */
+    private final long neededBytes;
+
+    /** How often a leader without room tries to transfer its leadership. */
     private final long handOverEveryNanos;
+
     private boolean tookWrites = true;
     private boolean ledWithoutRoom;
     private long handOverAt;
 
-    /**
-     * Watches the free space of one node.
-     *
-     * @param mayUseReserve whether a command is accepted while others are refused
-     * @param neededBytes how many bytes must be free for any write to be accepted
-     * @param reserveBytes size of the storage's reserve
-     * @param handOverEveryNanos how often a leader without room tries to transfer its leadership
-     */
-    DiskSpace(
-            FreeSpace space,
-            Predicate<ByteBuffer> mayUseReserve,
-            long self,
-            long neededBytes,
-            long reserveBytes,
-            long handOverEveryNanos) {
+    /** @param mayUseReserve whether a command is accepted while others are refused */
+    DiskSpace(FreeSpace space, Predicate<ByteBuffer> mayUseReserve, RaftNodeConfig config) {
         this.space = space;
         this.mayUseReserve = mayUseReserve;
-        this.self = self;
-        this.neededBytes = neededBytes;
-        this.reserveBytes = reserveBytes;
-        this.handOverEveryNanos = handOverEveryNanos;
+        this.self = config.raft().self();
+        this.reserveBytes = config.storage().reserveBytes();
+        this.neededBytes = config.raft().windows().maxAppendBytes();
+        this.handOverEveryNanos = 2 * config.raft().electionTimeout().toNanos();
     }
 
     /** Whether there is room for any write. Any thread may call it. */

@@ -48,11 +48,6 @@ final class IncomingSnapshots {
     private @Nullable Incoming incoming;
     private Inbox inbox = Inbox.OPEN;
 
-    /** What decides whether an offer is useful; set by the consensus loop. */
-    private volatile ServerTerm serverTerm = new ServerTerm(0, 0);
-
-    private record ServerTerm(long currentTerm, long commitIndex) {}
-
     IncomingSnapshots(
             StateMachine<?> stateMachine, FreeSpace space, Transport transport, SnapshotLoop.Listener listener) {
         this.stateMachine = stateMachine;
@@ -61,28 +56,19 @@ final class IncomingSnapshots {
         this.listener = listener;
     }
 
-    /** Updates the term and commit index, by which useless offers are recognized. */
-    void observe(long currentTerm, long commitIndex) {
-        ServerTerm last = serverTerm;
-        if (last.currentTerm() != currentTerm || last.commitIndex() != commitIndex) {
-            serverTerm = new ServerTerm(currentTerm, commitIndex);
-        }
-    }
-
     /** Another server offers a snapshot. */
     void offered(SnapshotPart.Offer offer) {
         InstallSnapshot request = offer.request();
         long bytes = offer.manifest().totalBytes();
-        if (request.term() < serverTerm.currentTerm()) {
-            decline(
-                    offer,
-                    "the offer is of term " + request.term() + ", but the current term is " + serverTerm.currentTerm());
+        RaftStatus status = listener.status();
+        if (request.term() < status.term()) {
+            decline(offer, "the offer is of term " + request.term() + ", but the current term is " + status.term());
             return;
         }
         if (inbox != Inbox.OPEN) {
             return; // the leader will offer it again
         }
-        if (request.snapshot().lastIncluded().index() <= serverTerm.commitIndex()) {
+        if (request.snapshot().lastIncluded().index() <= status.commitIndex()) {
             // The core's response tells the leader that this server does not need the snapshot.
             listener.snapshotArrived(request);
             acknowledge(offer, bytes);

@@ -1,6 +1,7 @@
 package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.storage.Participants;
@@ -60,8 +61,8 @@ final class LogWriter implements LoopBody {
          */
         void finishedWrites(int count, List<Message> toSelf);
 
-        /** Entries for a peer. */
-        void read(Effects.ReadEntries request, List<LogEntry> entries);
+        /** An input for the core: the entries that it needs for a peer. */
+        void report(Input input);
 
         /** Entries to apply. */
         void readToApply(List<LogEntry> entries);
@@ -157,7 +158,8 @@ final class LogWriter implements LoopBody {
                     bytes += write.bytes();
                 }
                 case Job.ReadForPeer(var request) ->
-                    listener.read(request, storage.read(request.fromIndex(), request.lastIndex(), request.maxBytes()));
+                    listener.report(new Input.EntriesRead(
+                            request, storage.read(request.fromIndex(), request.lastIndex(), request.maxBytes())));
                 case Job.NoteParticipants(var change) -> change.accept(storage.participants());
             }
         }

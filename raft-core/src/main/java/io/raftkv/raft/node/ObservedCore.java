@@ -3,6 +3,7 @@ package io.raftkv.raft.node;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.Raft;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,6 @@ final class ObservedCore {
     private final boolean observed;
     private Effects effects = new Effects();
 
-    /** {@code now} is the current time. */
     ObservedCore(Raft raft, StepObserver observer, long now) {
         this.raft = raft;
         this.observer = observer;
@@ -26,41 +26,34 @@ final class ObservedCore {
         }
     }
 
-    Raft raft() {
-        return raft;
-    }
-
     void step(long now, Input input) {
-        if (!observed) {
+        if (observed) {
+            observe(now, input, ofStep -> raft.step(now, input, ofStep));
+        } else {
             raft.step(now, input, effects);
-            return;
         }
-        var ofStep = Effects.followed();
-        var before = ServerState.of(raft);
-        raft.step(now, input, ofStep);
-        report(now, input, ofStep, before);
-        effects.add(ofStep);
     }
 
     void replicate(long now) {
-        if (!observed) {
+        if (observed) {
+            observe(now, null, ofStep -> raft.replicate(now, ofStep));
+        } else {
             raft.replicate(now, effects);
-            return;
         }
-        var ofReplication = Effects.followed();
-        var before = ServerState.of(raft);
-        raft.replicate(now, ofReplication);
-        if (!ofReplication.isEmpty()) {
-            report(now, null, ofReplication, before);
-        }
-        effects.add(ofReplication);
     }
 
-    private void report(long now, @Nullable Input input, Effects ofStep, ServerState before) {
-        observer.stepped(new StepObserver.Step(raft.self(), now, input, ofStep, before, ServerState.of(raft)));
-        if (observer.wantsState()) {
-            observer.started(StepObserver.Start.of(raft, now));
+    /** Runs a step and reports it, unless it has neither an input nor effects. */
+    private void observe(long now, @Nullable Input input, Consumer<Effects> step) {
+        var ofStep = Effects.followed();
+        var before = ServerState.of(raft);
+        step.accept(ofStep);
+        if (input != null || !ofStep.isEmpty()) {
+            observer.stepped(new StepObserver.Step(raft.self(), now, input, ofStep, before, ServerState.of(raft)));
+            if (observer.wantsState()) {
+                observer.started(StepObserver.Start.of(raft, now));
+            }
         }
+        effects.add(ofStep);
     }
 
     /** All effects of the steps since the last call. */

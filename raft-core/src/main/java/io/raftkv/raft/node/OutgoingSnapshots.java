@@ -1,5 +1,6 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
@@ -34,8 +35,8 @@ final class OutgoingSnapshots {
     private @Nullable Snapshot taken;
     private long takenUsedAt;
 
-    /** Snapshots that a newer one has replaced, but that are still being sent. */
-    private final List<Snapshot> replaced = new ArrayList<>();
+    /** The latest snapshot, and earlier ones that are still being sent. */
+    private final List<Snapshot> open = new ArrayList<>();
 
     private final Map<Long, OutgoingSnapshot> outgoing = new HashMap<>();
 
@@ -61,10 +62,11 @@ final class OutgoingSnapshots {
         if (snapshot == null || snapshot.manifest().lastIncludedIndex() < index) {
             retireTaken();
             snapshot = stateMachine.snapshot();
+            open.add(snapshot);
             taken = snapshot;
         }
         takenUsedAt = now;
-        listener.snapshotTaken(snapshot.manifest().lastIncludedIndex());
+        listener.report(new Input.SnapshotTaken(snapshot.manifest().lastIncludedIndex()));
     }
 
     /** Starts to send the latest snapshot, if it is still the one that the core refers to. */
@@ -72,13 +74,13 @@ final class OutgoingSnapshots {
         Snapshot snapshot = taken;
         long wanted = request.snapshot().lastIncluded().index();
         if (snapshot == null || snapshot.manifest().lastIncludedIndex() != wanted) {
-            listener.snapshotTransferEnded(request);
+            listener.report(new Input.SnapshotTransferEnded(request));
             return;
         }
         OutgoingSnapshot former =
                 outgoing.put(request.to(), new OutgoingSnapshot(request, snapshot, config, transport, now));
         if (former != null) {
-            listener.snapshotTransferEnded(former.request());
+            listener.report(new Input.SnapshotTransferEnded(former.request()));
         }
         LOG.info(
                 "sending a snapshot to={} lastIncludedIndex={} bytes={}",
@@ -123,10 +125,10 @@ final class OutgoingSnapshots {
                 all.remove();
                 takenUsedAt = now;
                 reportEnd(transfer);
-                listener.snapshotTransferEnded(transfer.request());
+                listener.report(new Input.SnapshotTransferEnded(transfer.request()));
             }
         }
-        replaced.removeIf(this::closeIfUnused);
+        open.removeIf(this::closeIfUnused);
         if (taken != null && outgoing.isEmpty()) {
             long closeAt = takenUsedAt + KEPT_FOR * config.giveUpAfter().toNanos();
             if (now >= closeAt) {
@@ -158,17 +160,13 @@ final class OutgoingSnapshots {
     }
 
     private void retireTaken() {
-        Snapshot former = taken;
-        if (former != null) {
-            taken = null;
-            if (!closeIfUnused(former)) {
-                replaced.add(former);
-            }
-        }
+        taken = null;
+        open.removeIf(this::closeIfUnused);
     }
 
     private boolean closeIfUnused(Snapshot snapshot) {
-        if (outgoing.values().stream().map(OutgoingSnapshot::snapshot).anyMatch(snapshot::equals)) {
+        if (snapshot.equals(taken)
+                || outgoing.values().stream().map(OutgoingSnapshot::snapshot).anyMatch(snapshot::equals)) {
             return false;
         }
         snapshot.close();
@@ -179,6 +177,5 @@ final class OutgoingSnapshots {
     void close() {
         outgoing.clear();
         retireTaken();
-        replaced.removeIf(this::closeIfUnused);
     }
 }

@@ -114,10 +114,7 @@ final class Participation implements Transport.Introductions {
 
     /** Starts the transport. Messages are dropped, as a network would, until this server may take part. */
     void start(Transport.Receiver receiver) {
-        if (!transport.introduces()) {
-            transport.start(receiver);
-            return;
-        }
+
         transport.start(
                 new Transport.Receiver() {
                     @Override
@@ -167,7 +164,7 @@ final class Participation implements Transport.Introductions {
     }
 
     /**
-     * Tells the operator whom this server waits for, now and then.
+     * Logs, at growing intervals, which members this server waits for.
      *
      * @return when to call this method again
      */

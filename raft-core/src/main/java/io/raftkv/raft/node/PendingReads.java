@@ -129,7 +129,7 @@ final class PendingReads {
     void stop() {
         loseLeader();
         for (PendingRead read : waiting) {
-            read.answer().completeExceptionally(new RaftException.Stopped("the server stopped"));
+            read.answer().completeExceptionally(ClientRequests.stopped());
         }
         waiting = new ArrayList<>();
         size = 0;

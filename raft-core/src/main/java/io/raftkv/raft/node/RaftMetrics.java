@@ -3,11 +3,18 @@ package io.raftkv.raft.node;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.RoleName;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /** The meters of one node. Prometheus exports them as {@code raft_term}, {@code raft_force_seconds} and so on. */
@@ -23,6 +30,7 @@ final class RaftMetrics {
     private final Counter snapshotsGivenUp;
     private final Counter snapshotBytesSent;
     private final Counter snapshotsInstalled;
+    private final List<Meter> peerGauges = new ArrayList<>();
 
     RaftMetrics(MeterRegistry registry) {
         this.registry = registry;
@@ -82,8 +90,53 @@ final class RaftMetrics {
                 .register(registry);
     }
 
-    MeterRegistry registry() {
-        return registry;
+    /** Replaces the gauges of the other members: how far each is behind the leader, and how long it has been silent. */
+    void observePeers(Configuration configuration, Supplier<RaftStatus> status, LongSupplier clock) {
+        peerGauges.forEach(registry::remove);
+        peerGauges.clear();
+        for (long server : configuration.members()) {
+            if (server != status.get().self()) {
+                peerGauge(
+                        status,
+                        server,
+                        "raft.peer.lag.entries",
+                        "Entries that the member lacks, as known to the leader; 0 on other servers",
+                        peer -> status.get().lastLogIndex() - peer.matchIndex());
+                peerGauge(
+                        status,
+                        server,
+                        "raft.peer.silence.seconds",
+                        "Time since the leader last heard from the member; 0 on other servers",
+                        peer -> Math.max(0, clock.getAsLong() - peer.lastContactNanos()) / 1e9);
+                peerGauge(
+                        status,
+                        server,
+                        "raft.peer.state",
+                        "How the leader replicates to the member: 1 probe, 2 replicate, 3 snapshot; 0 on other servers",
+                        peer -> switch (peer.state()) {
+                            case PROBE -> 1;
+                            case REPLICATE -> 2;
+                            case SNAPSHOT -> 3;
+                        });
+            }
+        }
+    }
+
+    private void peerGauge(
+            Supplier<RaftStatus> status,
+            long server,
+            String name,
+            String description,
+            ToDoubleFunction<PeerProgress> value) {
+        Supplier<Number> current = () -> status.get().progress().stream()
+                .filter(peer -> peer.server() == server)
+                .mapToDouble(value)
+                .findFirst()
+                .orElse(0);
+        peerGauges.add(Gauge.builder(name, current)
+                .description(description)
+                .tag("peer", Long.toHexString(server))
+                .register(registry));
     }
 
     void leaderChanged() {

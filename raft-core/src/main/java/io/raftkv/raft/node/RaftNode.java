@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,8 +41,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final ConsensusLoop<R> consensus;
     private final int maxCommandBytes;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
-    private volatile @Nullable Throwable failureCause;
-    private final AtomicBoolean failed = new AtomicBoolean();
+    private final AtomicReference<@Nullable Throwable> failureCause = new AtomicReference<>();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -169,7 +169,7 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     private <T> CompletableFuture<T> submit(ClientRequests.Arrival<R> request, CompletableFuture<T> answer) {
         boolean queued = consensus.take(request);
-        boolean stopped = closing.get() || failed.get();
+        boolean stopped = closing.get() || failureCause.get() != null;
         if (!queued) {
             answer.completeExceptionally(
                     stopped ? stopped() : consensus.requests().overloaded());
@@ -181,7 +181,7 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     private RaftException stopped() {
-        Throwable cause = failureCause;
+        Throwable cause = failureCause.get();
         return cause == null
                 ? ClientRequests.stopped()
                 : new RaftException.Stopped("the server stopped because it failed: " + cause, cause);
@@ -243,10 +243,9 @@ public final class RaftNode<R> implements AutoCloseable {
      * waits for them.
      */
     private void fail(Throwable cause) {
-        if (failed.getAndSet(true)) {
+        if (!failureCause.compareAndSet(null, cause)) {
             return;
         }
-        failureCause = cause;
         try {
             LOG.error(
                     "node failed and no longer answers requests; fix the cause, then restart this server. server={} cause={}",

@@ -21,8 +21,9 @@ import java.util.function.Consumer;
  * @param requestTimeout how long a request may wait before it fails
  * @param persistEvery how often the state machine makes its state durable, so that the log can be compacted
  * @param snapshots how snapshots are transferred, and how much log is kept for followers that are receiving one
- * @param addresses where the members are, as far as is known at this start. Those in the cluster's configuration count;
- *     these are tried, too, so that servers find each other after they have moved. By default the ones in {@code raft}
+ * @param addresses the members' addresses as this server was given them at its start; by default those in {@code raft}.
+ *     The addresses in the cluster's configuration take precedence. These are tried, too, so that servers find each
+ *     other after they have moved
  */
 public record RaftNodeConfig(
         long clusterId,

@@ -1,5 +1,6 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.FreeSpace;
@@ -26,17 +27,18 @@ final class SnapshotLoop<R> implements LoopBody {
 
     /** Receives this loop's results; called by its thread. */
     interface Listener {
+
+        /** The status of the server. Its term and commit index show whether an offered snapshot is useless. */
+        RaftStatus status();
+
         /** The state machine's state is durable up to {@code index}. */
         void persisted(long index);
 
-        /** A snapshot is ready to be sent. */
-        void snapshotTaken(long lastIncludedIndex);
+        /** An input for the core: a snapshot is ready to be sent, or its transfer has ended, successfully or not. */
+        void report(Input input);
 
         /** A snapshot has arrived completely and is durable. */
         void snapshotArrived(InstallSnapshot request);
-
-        /** The transfer of a snapshot has ended, successfully or not. */
-        void snapshotTransferEnded(InstallSnapshot request);
 
         /** The state machine's state was replaced by a snapshot. */
         void snapshotInstalled();
@@ -126,11 +128,6 @@ final class SnapshotLoop<R> implements LoopBody {
         metrics.snapshotInstalled();
         submit(incoming::reopen);
         listener.snapshotInstalled();
-    }
-
-    /** Updates the term and commit index, by which useless offers are recognized. */
-    void observe(long currentTerm, long commitIndex) {
-        incoming.observe(currentTerm, commitIndex);
     }
 
     private void submit(Runnable job) {
