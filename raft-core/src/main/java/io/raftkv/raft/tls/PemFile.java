@@ -125,20 +125,17 @@ public record PemFile(String setting, Path path) {
                     + " key with 'openssl pkcs8 -topk8 -nocrypt'");
         }
         try {
-            var encoded = Base64.getMimeDecoder().decode(pem.group(2));
-            return privateKey(new PKCS8EncodedKeySpec(
+            var key = Base64.getMimeDecoder().decode(pem.group(2));
+            var encoded = new PKCS8EncodedKeySpec(
                     switch (pem.group(1)) {
-                        case "RSA " -> Pkcs8.ofRsa(encoded);
-                        case "EC " -> Pkcs8.ofEc(encoded);
-                        default -> encoded;
-                    }));
+                        case "RSA " -> Pkcs8.ofRsa(key);
+                        case "EC " -> Pkcs8.ofEc(key);
+                        default -> key;
+                    });
+            return ofAnyKind(factory -> factory.generatePrivate(encoded));
         } catch (IllegalArgumentException damaged) {
             throw unusable(NO_SUPPORTED_KEY);
         }
-    }
-
-    private static PrivateKey privateKey(PKCS8EncodedKeySpec encoded) {
-        return ofAnyKind(factory -> factory.generatePrivate(encoded));
     }
 
     /** The public key in the file, or that of its first certificate. */

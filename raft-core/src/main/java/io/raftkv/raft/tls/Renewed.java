@@ -40,16 +40,12 @@ public final class Renewed<T> implements Supplier<T> {
         }
     }
 
-    /** Makes the value for a certificate, or without one if it does not depend on it. */
-    @FunctionalInterface
-    private interface Maker<T> {
-        T make(@Nullable Identity identity);
-    }
-
     private final List<Path> files;
-    private final @Nullable PemFile certificate;
-    private final @Nullable PemFile privateKey;
-    private final Maker<T> maker;
+
+    /** Reads the certificate and its key; returns null if the value does not depend on them. */
+    private final Supplier<@Nullable Identity> identities;
+
+    private final Function<@Nullable Identity, T> maker;
     private final InstantSource clock;
     private List<Version> versions;
     private @Nullable Identity identity;
@@ -66,7 +62,7 @@ public final class Renewed<T> implements Supplier<T> {
      * @throws IllegalArgumentException if they cannot be used
      */
     public Renewed(List<Path> files, Supplier<T> reader) {
-        this(files, null, null, ignored -> reader.get(), InstantSource.system());
+        this(files, () -> null, ignored -> reader.get(), InstantSource.system());
     }
 
     /**
@@ -90,30 +86,23 @@ public final class Renewed<T> implements Supplier<T> {
         this(
                 Stream.concat(Stream.of(certificate.path(), privateKey.path()), others.stream())
                         .toList(),
-                certificate,
-                privateKey,
+                () -> Identity.read(certificate, privateKey),
                 identity -> maker.apply(Objects.requireNonNull(identity)),
                 clock);
     }
 
     private Renewed(
             List<Path> files,
-            @Nullable PemFile certificate,
-            @Nullable PemFile privateKey,
-            Maker<T> maker,
+            Supplier<@Nullable Identity> identities,
+            Function<@Nullable Identity, T> maker,
             InstantSource clock) {
         this.files = List.copyOf(files);
-        this.certificate = certificate;
-        this.privateKey = privateKey;
+        this.identities = identities;
         this.maker = maker;
         this.clock = clock;
         versions = versions(this.files);
-        identity = identity(certificate, privateKey);
-        current = maker.make(identity);
-    }
-
-    private static @Nullable Identity identity(@Nullable PemFile certificate, @Nullable PemFile privateKey) {
-        return certificate == null || privateKey == null ? null : Identity.read(certificate, privateKey);
+        identity = identities.get();
+        current = maker.apply(identity);
     }
 
     @Override
@@ -134,10 +123,10 @@ public final class Renewed<T> implements Supplier<T> {
     }
 
     private void renew(Instant now) {
-        var renewed = identity(certificate, privateKey);
+        var renewed = identities.get();
         if (renewed != null && !renewed.isValidAt(now) && identity != null && identity.isValidAt(now)) {
             // The other files may have changed as well, for example because a client's certificate was revoked.
-            current = maker.make(identity);
+            current = maker.apply(identity);
             boolean hasExpired = now.isAfter(renewed.validUntil());
             validLater = hasExpired ? Instant.MAX : renewed.validFrom();
             log.warn(
@@ -146,7 +135,7 @@ public final class Renewed<T> implements Supplier<T> {
                     hasExpired ? "expired on " + renewed.validUntil() : "is not valid before " + renewed.validFrom());
             return;
         }
-        current = maker.make(renewed);
+        current = maker.apply(renewed);
         identity = renewed;
         log.info(
                 "using renewed TLS files certificate={} validUntil={}",

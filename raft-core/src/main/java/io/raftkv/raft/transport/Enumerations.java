@@ -7,6 +7,7 @@ import io.raftkv.raft.core.MembershipChange.Safety;
 import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.core.RequestVote.Reason;
 import io.raftkv.raft.transport.proto.RaftProto;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,17 +65,7 @@ final class Enumerations {
     }
 
     static Refusal decode(RaftProto.Refusal refusal) throws MalformedMessageException {
-        return switch (refusal) {
-            case REFUSAL_NOT_LEADER -> Refusal.NOT_LEADER;
-            case REFUSAL_TOO_MANY_UNCOMMITTED -> Refusal.TOO_MANY_UNCOMMITTED;
-            case REFUSAL_LEADERSHIP_TRANSFER -> Refusal.LEADERSHIP_TRANSFER;
-            case REFUSAL_CHANGE_IN_PROGRESS -> Refusal.CHANGE_IN_PROGRESS;
-            case REFUSAL_LEADER_NOT_READY -> Refusal.LEADER_NOT_READY;
-            case REFUSAL_QUORUM_WOULD_BE_LOST -> Refusal.QUORUM_WOULD_BE_LOST;
-            case REFUSAL_LEARNER_NOT_READY -> Refusal.LEARNER_NOT_READY;
-            case REFUSAL_IMPOSSIBLE_CHANGE -> Refusal.IMPOSSIBLE_CHANGE;
-            case REFUSAL_UNSPECIFIED, UNRECOGNIZED -> throw impossible("unknown refusal");
-        };
+        return decode(refusal, Refusal.values(), Enumerations::encode, "refusal");
     }
 
     static RaftProto.CampaignReason encode(Reason reason) {
@@ -85,11 +76,7 @@ final class Enumerations {
     }
 
     static Reason decode(RaftProto.CampaignReason reason) throws MalformedMessageException {
-        return switch (reason) {
-            case CAMPAIGN_REASON_ELECTION_TIMEOUT -> Reason.ELECTION_TIMEOUT;
-            case CAMPAIGN_REASON_LEADERSHIP_TRANSFER -> Reason.LEADERSHIP_TRANSFER;
-            case CAMPAIGN_REASON_UNSPECIFIED, UNRECOGNIZED -> throw impossible("unknown campaign reason");
-        };
+        return decode(reason, Reason.values(), Enumerations::encode, "campaign reason");
     }
 
     static RaftProto.MembershipSafety encode(Safety safety) {
@@ -100,11 +87,17 @@ final class Enumerations {
     }
 
     static Safety decode(RaftProto.MembershipSafety safety) throws MalformedMessageException {
-        return switch (safety) {
-            case MEMBERSHIP_SAFETY_KEEP_LIVING_QUORUM -> Safety.KEEP_LIVING_QUORUM;
-            case MEMBERSHIP_SAFETY_FORCED -> Safety.FORCED;
-            case MEMBERSHIP_SAFETY_UNSPECIFIED, UNRECOGNIZED ->
-                throw impossible("unknown safety of a membership change");
-        };
+        return decode(safety, Safety.values(), Enumerations::encode, "safety of a membership change");
+    }
+
+    /** Finds the value that is encoded as {@code received}. */
+    private static <V, P> V decode(P received, V[] values, Function<V, P> encoding, String what)
+            throws MalformedMessageException {
+        for (V value : values) {
+            if (encoding.apply(value).equals(received)) {
+                return value;
+            }
+        }
+        throw impossible("unknown " + what);
     }
 }

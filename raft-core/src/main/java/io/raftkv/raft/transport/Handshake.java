@@ -6,8 +6,13 @@ import io.grpc.Status;
 import io.raftkv.raft.transport.proto.RaftProto;
 import org.jspecify.annotations.Nullable;
 
-/** Checks whether the sender of a new stream uses the same protocol and means this server. */
-record Handshake(GrpcTransportConfig config) {
+/**
+ * Checks whether the sender of a new stream uses the same protocol and means this server.
+ *
+ * @param remote the sender's address
+ * @param local the address of this server that the sender connected to
+ */
+record Handshake(GrpcTransportConfig config, String remote, String local) {
 
     /**
      * Why a stream is refused.
@@ -24,14 +29,9 @@ record Handshake(GrpcTransportConfig config) {
         }
     }
 
-    /**
-     * Why the first message of a stream is refused, regardless of its sender; null if it is accepted.
-     *
-     * @param remote the sender's address
-     * @param local the address of this server that the sender connected to
-     */
+    /** Why the first message of a stream is refused, regardless of its sender; null if it is accepted. */
     @Nullable
-    Refusal check(RaftProto.Envelope first, String remote, String local) {
+    Refusal check(RaftProto.Envelope first) {
         if (!first.hasHello()) {
             return new Refusal(
                     "no_hello",
@@ -40,7 +40,7 @@ record Handshake(GrpcTransportConfig config) {
         }
         int version = first.getHello().getProtocolVersion();
         if (version != SendMethod.PROTOCOL_VERSION) {
-            return version(remote, local, version);
+            return version(version);
         }
         if (first.getClusterId() != config.clusterId()) {
             return new Refusal(
@@ -55,7 +55,7 @@ record Handshake(GrpcTransportConfig config) {
                     otherGroup(local, config.groupId(), first.getGroupId()));
         }
         if (first.getTo() != config.self()) {
-            return otherServer(remote, local, first.getTo());
+            return otherServer(first.getTo());
         }
         if (Enumerations.decode(first.getHello().getLane()) == null) {
             return new Refusal(
@@ -66,7 +66,7 @@ record Handshake(GrpcTransportConfig config) {
         return null;
     }
 
-    private static Refusal version(String remote, String local, int version) {
+    private Refusal version(int version) {
         return new Refusal(
                 "other_version",
                 "peer " + remote + " uses protocol version " + Integer.toUnsignedString(version)
@@ -85,7 +85,7 @@ record Handshake(GrpcTransportConfig config) {
                 + "; check that both servers have the same configuration";
     }
 
-    private Refusal otherServer(String remote, String local, long to) {
+    private Refusal otherServer(long to) {
         return new Refusal(
                 "other_server",
                 "peer " + remote + " expects server " + hex(to) + " here, but this is server " + hex(config.self())
@@ -95,7 +95,7 @@ record Handshake(GrpcTransportConfig config) {
     }
 
     /** The refusal for a sender that has taken part before, and has no data now. */
-    Refusal remembered(String remote, String local, long from) {
+    Refusal remembered(long from) {
         return new Refusal(
                 IncomingStreams.REMEMBERED,
                 "lost_data",
@@ -106,7 +106,7 @@ record Handshake(GrpcTransportConfig config) {
     }
 
     /** The refusal for a sender that {@link Peers#hear} does not accept. */
-    Refusal unknownPeer(String remote, String local, long from) {
+    Refusal unknownPeer(long from) {
         return new Refusal(
                 "unknown_peer",
                 "peer " + remote + " is server " + hex(from)

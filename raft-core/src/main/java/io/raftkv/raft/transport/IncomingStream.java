@@ -146,14 +146,14 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         } catch (MalformedMessageException e) {
             first = RaftProto.Envelope.getDefaultInstance();
         }
-        var admission = owner.admit(this, first);
-        if (admission == null) {
+        var lanes = owner.admit(this, first);
+        if (lanes == null) {
             return;
         }
         peer = first.getFrom();
         reachedAt = first.getHello().getReachedAt();
-        lane = admission.lane();
-        meters = admission.meters();
+        lane = requireNonNull(Enumerations.decode(first.getHello().getLane()));
+        meters = lanes.meters(lane);
         call.sendHeaders(new Metadata());
         call.sendMessage(RaftProto.Welcome.newBuilder()
                 .setHasEmptyLog(owner.introductions().hasEmptyLog())
@@ -166,6 +166,6 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         } else {
             rememberPeer(() -> {});
         }
-        owner.admitted(peer);
+        lanes.peerIsUp();
     }
 }

@@ -35,18 +35,10 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
 
     private record Key(long peer, Lane lane) {}
 
-    /**
-     * The result for an accepted stream.
-     *
-     * @param lane the lane of the stream
-     * @param meters the meters for the stream
-     */
-    record Admission(Lane lane, PeerMeters meters) {}
-
     private final TransportContext context;
     private final GrpcTransportConfig config;
     private final Peers peers;
-    private final Handshake handshake;
+
     private final Transport.Receiver receiver;
     private final ConcurrentMap<Key, IncomingStream> streams = new ConcurrentHashMap<>();
 
@@ -55,7 +47,6 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
         this.peers = peers;
         this.receiver = receiver;
         config = context.config();
-        handshake = new Handshake(config);
     }
 
     @Override
@@ -68,20 +59,21 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
     /**
      * Admits the sender of a stream's first message, or ends the stream.
      *
-     * @return null if the stream was refused
+     * @return the lanes to the sender; null if the stream was refused
      */
     @Nullable
-    Admission admit(IncomingStream stream, RaftProto.Envelope first) {
+    PeerLanes admit(IncomingStream stream, RaftProto.Envelope first) {
         var remote = stream.call().getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         var local = stream.call().getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
-        var refusal = handshake.check(first, Addresses.print(remote), Addresses.print(local));
+        var handshake = new Handshake(config, Addresses.print(remote), Addresses.print(local));
+        var refusal = handshake.check(first);
         if (refusal != null) {
             refuse(stream, refusal, remote);
             return null;
         }
         long peer = first.getFrom();
         if (first.getHello().getIsNew() && introductions().remembers(peer)) {
-            refuse(stream, handshake.remembered(Addresses.print(remote), Addresses.print(local), peer), remote);
+            refuse(stream, handshake.remembered(peer), remote);
             return null;
         }
         var lanes = peers.hear(peer, first.getHello().getAddress());
@@ -90,11 +82,11 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
             return null;
         }
         if (lanes == null) {
-            refuse(stream, handshake.unknownPeer(Addresses.print(remote), Addresses.print(local), peer), remote);
+            refuse(stream, handshake.unknownPeer(peer), remote);
             return null;
         }
-        var lane = requireNonNull(Enumerations.decode(first.getHello().getLane()));
-        var key = new Key(peer, lane);
+        var key = new Key(
+                peer, requireNonNull(Enumerations.decode(first.getHello().getLane())));
         var earlier = streams.put(key, stream);
         if (earlier != null) {
             earlier.end(Status.ABORTED.withDescription("server " + hex(peer) + " has connected again, from "
@@ -106,10 +98,10 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
             stream.end(peers.isClosed() ? shuttingDown() : noMember(peer));
             return null;
         }
-        return new Admission(lane, lanes.meters(lane));
+        return lanes;
     }
 
-    /** What this server knows of others. */
+    /** What this server tells and remembers when a peer connects. */
     Transport.Introductions introductions() {
         return context.currentIntroductions();
     }
@@ -123,14 +115,6 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
             }
         });
         return addresses;
-    }
-
-    /** The peer has been welcomed. */
-    void admitted(long peer) {
-        var lanes = peers.find(peer);
-        if (lanes != null) {
-            lanes.peerIsUp();
-        }
     }
 
     /** Passes a peer's message on if it is valid. */

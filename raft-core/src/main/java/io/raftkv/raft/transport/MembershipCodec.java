@@ -11,12 +11,6 @@ import java.util.ArrayList;
 /** Converts membership changes to and from the protocol. */
 final class MembershipCodec {
 
-    /** Size of a step without its address, as counted for limits. */
-    private static final int STEP_BYTES = 32;
-
-    /** The largest number of UTF-8 bytes for one char. */
-    private static final int MAX_BYTES_PER_CHAR = 3;
-
     private MembershipCodec() {}
 
     static RaftProto.ForwardedChange encode(ForwardedChange message) {
@@ -27,14 +21,6 @@ final class MembershipCodec {
             builder.addSteps(encode(step));
         }
         return builder.build();
-    }
-
-    static long sizeOf(MembershipChange change) {
-        long size = 0;
-        for (Step step : change.steps()) {
-            size += STEP_BYTES + (long) MAX_BYTES_PER_CHAR * address(step).length();
-        }
-        return size;
     }
 
     static MembershipChange decode(RaftProto.ForwardedChange message) throws MalformedMessageException {
@@ -65,17 +51,6 @@ final class MembershipCodec {
             case Step.Remove ignored -> builder.setRemove(RaftProto.MembershipStep.Remove.getDefaultInstance());
             case Step.Move s ->
                 builder.setMove(RaftProto.MembershipStep.Move.newBuilder().setAddress(s.address()));
-        };
-    }
-
-    private static String address(Step step) {
-        return switch (step) {
-            case Step.AddLearner s -> s.address();
-            case Step.Join s -> s.address();
-            case Step.AddVoter s -> s.address();
-            case Step.Move s -> s.address();
-            case Step.Promote ignored -> "";
-            case Step.Remove ignored -> "";
         };
     }
 

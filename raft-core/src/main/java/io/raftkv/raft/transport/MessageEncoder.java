@@ -1,6 +1,5 @@
 package io.raftkv.raft.transport;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.AppendEntriesResponse;
@@ -21,7 +20,6 @@ import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.core.TimeoutNow;
 import io.raftkv.raft.transport.proto.RaftProto;
-import java.nio.ByteBuffer;
 
 /** Converts the algorithm's messages to envelopes. */
 record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
@@ -86,7 +84,8 @@ record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
             case AppendEntries m -> FIXED_BYTES + sizeOfEntries(m);
             case ProposalsRefused m ->
                 FIXED_BYTES + (long) Long.BYTES * m.numbers().size();
-            case ForwardedChange m -> FIXED_BYTES + MembershipCodec.sizeOf(m.change());
+            case ForwardedChange m ->
+                FIXED_BYTES + (long) MembershipCodec.encode(m).getSerializedSize();
             case InstallSnapshot m -> throw onlyWithItsSnapshot(m);
             default -> FIXED_BYTES + message.payloadBytes();
         };
@@ -122,7 +121,7 @@ record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
                     .setType(Enumerations.encode(entry.type()))
                     .setProposer(entry.proposer())
                     .setProposal(entry.proposal())
-                    .setPayload(payload(entry.payload()))
+                    .setPayload(UnsafeByteOperations.unsafeWrap(entry.payload()))
                     .build());
         }
         return builder.build();
@@ -133,7 +132,7 @@ record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
         for (Proposal proposal : message.proposals()) {
             builder.addProposals(RaftProto.Proposal.newBuilder()
                     .setNumber(proposal.number())
-                    .setPayload(payload(proposal.payload()))
+                    .setPayload(UnsafeByteOperations.unsafeWrap(proposal.payload()))
                     .build());
         }
         return builder.build();
@@ -144,9 +143,5 @@ record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
                 .setIndex(position.index())
                 .setTerm(position.term())
                 .build();
-    }
-
-    private static ByteString payload(ByteBuffer payload) {
-        return UnsafeByteOperations.unsafeWrap(payload);
     }
 }

@@ -21,18 +21,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
 
-    /** Receives the events of the stream. */
-    interface Owner {
-        /** The peer accepts messages from now on. */
-        void onWelcome(OutgoingStream stream, RaftProto.Welcome welcome);
-
-        /** The stream may have become {@linkplain #isReady() ready} again. */
-        void onReady(OutgoingStream stream);
-
-        /** The attempt failed, or the stream was interrupted. */
-        void onEnd(OutgoingStream stream, Status reason);
-    }
-
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     /** The kernel still accepts connections for a suspended process, so the Welcome needs a timeout, too. */
@@ -41,7 +29,7 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     /** Bytes that gRPC may buffer before further messages wait in this transport's queue, where they are counted. */
     private static final int READY_BYTES = 1 << 20;
 
-    private final Owner owner;
+    private final PeerLink<?> owner;
     private final ManagedChannel channel;
     private final ClientCall<RaftProto.Envelope, RaftProto.Welcome> call;
     private boolean welcomed;
@@ -53,7 +41,8 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
      * @param address an address without a host name
      * @param server the peer's {@code host:port} as configured, which must be in the peer's certificate if TLS is used
      */
-    OutgoingStream(InetSocketAddress address, String server, EventLoop loop, TransportContext context, Owner owner) {
+    OutgoingStream(
+            InetSocketAddress address, String server, EventLoop loop, TransportContext context, PeerLink<?> owner) {
         this.owner = owner;
         channel = PeerChannels.secured(NettyChannelBuilder.forAddress(address), context.tls())
                 .overrideAuthority(server)

@@ -43,9 +43,13 @@ final class PeerLanes {
         snapshots.connectTo(addresses);
     }
 
-    /** Sets a new address, which the next {@link #connect} uses. */
-    void moveTo(List<InetSocketAddress> newAddresses) {
-        addresses = newAddresses;
+    /** Sets the addresses that the next {@link #connect} uses, and returns whether they differ from the current ones. */
+    boolean moveTo(List<InetSocketAddress> newAddresses) {
+        boolean hasMoved = !print(addresses).equals(print(newAddresses));
+        if (hasMoved) {
+            addresses = newAddresses;
+        }
+        return hasMoved;
     }
 
     /**
@@ -63,11 +67,6 @@ final class PeerLanes {
         }
         addresses = Stream.concat(addresses.stream(), news.stream()).toList();
         return true;
-    }
-
-    /** Whether these are the peer's addresses. */
-    boolean isAt(List<InetSocketAddress> others) {
-        return print(addresses).equals(print(others));
     }
 
     /** The peer is evidently running, so try to connect now. */

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the type of messages on this lane
  */
-final class PeerLink<T> implements OutgoingStream.Owner {
+final class PeerLink<T> {
 
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
@@ -250,8 +250,8 @@ final class PeerLink<T> implements OutgoingStream.Owner {
         state = new Idle();
     }
 
-    @Override
-    public void onWelcome(OutgoingStream welcomed, RaftProto.Welcome welcome) {
+    /** The peer accepts messages from now on. */
+    void onWelcome(OutgoingStream welcomed, RaftProto.Welcome welcome) {
         var replaced = stream;
         if (replaced != null) {
             var unused = loop.schedule(replaced::close, REPLACED_STREAM_MILLIS, TimeUnit.MILLISECONDS);
@@ -268,15 +268,15 @@ final class PeerLink<T> implements OutgoingStream.Owner {
         drain();
     }
 
-    @Override
-    public void onReady(OutgoingStream ready) {
+    /** The stream may have become {@linkplain OutgoingStream#isReady() ready} again. */
+    void onReady(OutgoingStream ready) {
         if (ready == stream) {
             drain();
         }
     }
 
-    @Override
-    public void onEnd(OutgoingStream ended, Status reason) {
+    /** The attempt failed, or the stream was interrupted. */
+    void onEnd(OutgoingStream ended, Status reason) {
         if (state instanceof Opening opening && ended == opening.attempt()) {
             state = new Idle();
             failed(reason);

@@ -211,9 +211,8 @@ final class Peers {
         if (known == null) {
             log.info("peer added peer={} address={}", hex(peer), address);
             add(peer, addresses);
-        } else if (!known.isAt(addresses)) {
+        } else if (known.moveTo(addresses)) {
             log.info("peer moved peer={} address={}", hex(peer), address);
-            known.moveTo(addresses);
             connect(known);
         }
     }

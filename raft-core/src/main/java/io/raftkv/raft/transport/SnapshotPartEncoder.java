@@ -8,9 +8,6 @@ import io.raftkv.raft.transport.proto.RaftProto;
 /** Converts snapshot messages to envelopes. */
 record SnapshotPartEncoder(Envelopes envelopes) implements Encoder<SnapshotPart> {
 
-    /** Size of a file's entry without its name, as counted for limits. */
-    private static final int FILE_BYTES = 16;
-
     @Override
     public RaftProto.Envelope encode(SnapshotPart part) {
         var envelope = envelopes.address(part.from(), part.to());
@@ -36,21 +33,12 @@ record SnapshotPartEncoder(Envelopes envelopes) implements Encoder<SnapshotPart>
 
     @Override
     public long sizeOf(SnapshotPart part) {
+        // Encoding a message twice is slow, but only chunks and their acknowledgements are frequent.
         return switch (part) {
-            // Computing this is slow, but there is only one offer for a whole snapshot.
-            case SnapshotPart.Offer p -> FIXED_BYTES + sizeOfOffer(p);
             case SnapshotPart.Chunk p -> FIXED_BYTES + (long) p.data().remaining();
             case SnapshotPart.Progress ignored -> FIXED_BYTES;
-            case SnapshotPart.Declined p -> FIXED_BYTES + 3L * p.reason().length();
+            default -> FIXED_BYTES + (long) encode(part).getSerializedSize();
         };
-    }
-
-    private static long sizeOfOffer(SnapshotPart.Offer offer) {
-        long size = offer.request().snapshot().configuration().encode().remaining();
-        for (SnapshotFile file : offer.manifest().files()) {
-            size += FILE_BYTES + file.name().length();
-        }
-        return size;
     }
 
     private static RaftProto.SnapshotOffer offer(SnapshotPart.Offer offer) {

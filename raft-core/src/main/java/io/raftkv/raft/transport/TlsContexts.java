@@ -14,21 +14,17 @@ import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS contexts for new connections. Uses Java's own TLS, which needs no native library. */
-final class TlsContexts {
-
-    private record Pair(SslContext client, SslContext server) {}
-
-    private final Supplier<Pair> current;
-
-    private TlsContexts(Supplier<Pair> current) {
-        this.current = current;
-    }
+/**
+ * The TLS contexts for new connections. Uses Java's own TLS, which needs no native library.
+ *
+ * @param client for outgoing connections
+ * @param server for incoming connections
+ */
+record TlsContexts(SslContext client, SslContext server) {
 
     /**
      * Reads the files; null if TLS is not used.
@@ -38,30 +34,23 @@ final class TlsContexts {
     static @Nullable TlsContexts of(PeerSecurity security) {
         return switch (security) {
             case PeerSecurity.Plaintext ignored -> null;
-            case PeerSecurity.Tls tls ->
-                new TlsContexts(new Renewed<>(
-                        new PemFile("certificate", tls.certificate()),
-                        new PemFile("privateKey", tls.privateKey()),
-                        List.of(tls.trustedCa()),
-                        identity -> authenticated(identity, tls)));
-            case PeerSecurity.Encrypted encrypted -> {
-                var anonymous = anonymous(encrypted.options());
-                yield new TlsContexts(() -> anonymous);
-            }
+            case PeerSecurity.Tls tls -> renewed(tls);
+            case PeerSecurity.Encrypted encrypted -> anonymous(encrypted.options());
         };
     }
 
-    /** For outgoing connections. */
-    SslContext client() {
-        return new RenewedSslContext(() -> current.get().client());
+    private static TlsContexts renewed(PeerSecurity.Tls tls) {
+        var current = new Renewed<>(
+                new PemFile("certificate", tls.certificate()),
+                new PemFile("privateKey", tls.privateKey()),
+                List.of(tls.trustedCa()),
+                identity -> authenticated(identity, tls));
+        return new TlsContexts(
+                new RenewedSslContext(() -> current.get().client()),
+                new RenewedSslContext(() -> current.get().server()));
     }
 
-    /** For incoming connections. */
-    SslContext server() {
-        return new RenewedSslContext(() -> current.get().server());
-    }
-
-    private static Pair authenticated(Identity identity, PeerSecurity.Tls tls) {
+    private static TlsContexts authenticated(Identity identity, PeerSecurity.Tls tls) {
         var trusted = new PemFile("trustedCa", tls.trustedCa()).certificates();
         var clientAuth = switch (tls.clientAuth()) {
             case REQUIRED -> ClientAuth.REQUIRE;
@@ -71,7 +60,7 @@ final class TlsContexts {
     }
 
     /** No peer checks this certificate, but TLS needs one. */
-    private static Pair anonymous(TlsOptions options) {
+    private static TlsContexts anonymous(TlsOptions options) {
         return pair(
                 SelfSigned.create("O=raft-kv", List.of("localhost"), Duration.ofDays(365)),
                 options,
@@ -79,12 +68,12 @@ final class TlsContexts {
                 ClientAuth.NONE);
     }
 
-    private static Pair pair(
+    private static TlsContexts pair(
             Identity identity, TlsOptions options, UnaryOperator<SslContextBuilder> trust, ClientAuth clientAuth) {
         var client = SslContextBuilder.forClient().keyManager(identity.privateKey(), identity.chain());
         var server = SslContextBuilder.forServer(identity.privateKey(), identity.chain())
                 .clientAuth(clientAuth);
-        return new Pair(build(trust.apply(client), options), build(trust.apply(server), options));
+        return new TlsContexts(build(trust.apply(client), options), build(trust.apply(server), options));
     }
 
     private static SslContext build(SslContextBuilder builder, TlsOptions options) {

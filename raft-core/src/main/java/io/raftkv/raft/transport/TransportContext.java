@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS contexts, null if connections are not secured
  * @param hosts looks up the addresses of peers
  * @param logLimiter decides whether a problem is logged
- * @param introductions what this server knows of others; set at the start
+ * @param introductions what this server tells and remembers when a peer connects; set at the start
  */
 record TransportContext(
         GrpcTransportConfig config,
@@ -26,7 +26,7 @@ record TransportContext(
         LogLimiter logLimiter,
         AtomicReference<Transport.Introductions> introductions) {
 
-    /** What this server knows of others, as of now. */
+    /** The introductions that were set at the start; before that, ones that accept every peer. */
     Transport.Introductions currentIntroductions() {
         return requireNonNull(introductions.get());
     }
