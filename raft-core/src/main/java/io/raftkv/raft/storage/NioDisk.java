@@ -167,8 +167,7 @@ public final class NioDisk implements Disk {
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
-            channel.close();
-            throw inUse();
+            // Other code of this JVM holds the lock.
         } catch (IOException e) {
             channel.close();
             throw e;

@@ -264,10 +264,9 @@ final class Segment implements AutoCloseable {
         write(frames.take(), end);
     }
 
-    /** Drops the entries from {@code next} on, which the following segment contains. */
+    /** Drops the entries from {@code next} on, which the following segment contains. Nothing is appended afterwards. */
     void endBefore(long next) {
         lastIndex = next - 1;
-        index.truncate(next);
     }
 
     /** Truncates the file by this many bytes. Only for a segment that is about to be deleted. */

@@ -34,9 +34,6 @@ final class SegmentRow implements AutoCloseable {
     /** Segments that are no longer needed and not deleted yet, still open. */
     private final ArrayDeque<Segment> forgotten = new ArrayDeque<>();
 
-    /** Total length of all segments except the last one. */
-    private long finishedBytes;
-
     /**
      * An empty row, to which segments can be added.
      *
@@ -59,7 +56,6 @@ final class SegmentRow implements AutoCloseable {
     /** Adds a segment after the last one. */
     void add(Segment segment) {
         segments.add(segment);
-        measureFinished();
     }
 
     /**
@@ -97,17 +93,11 @@ final class SegmentRow implements AutoCloseable {
 
     /** The segment that contains {@code index}, and all later ones. */
     List<Segment> from(long index) {
-        int low = 0;
-        int high = segments.size() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (segments.get(middle).firstIndex() <= index) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
+        int first = segments.size() - 1;
+        while (first > 0 && segments.get(first).firstIndex() > index) {
+            first--;
         }
-        return segments.subList(low, segments.size());
+        return segments.subList(first, segments.size());
     }
 
     /** Deletes the segments that begin at or after {@code fromIndex}, except the first one. */
@@ -117,7 +107,6 @@ final class SegmentRow implements AutoCloseable {
             segment.close();
             Segment.delete(disk, segment.firstIndex());
         }
-        measureFinished();
     }
 
     /** Discards the segments whose entries are all at or before {@code index}, except the last one. */
@@ -125,7 +114,6 @@ final class SegmentRow implements AutoCloseable {
         while (segments.size() > 1 && segments.getFirst().lastIndex() <= index) {
             forgotten.add(segments.removeFirst());
         }
-        measureFinished();
     }
 
     /**
@@ -157,7 +145,9 @@ final class SegmentRow implements AutoCloseable {
 
     /** The size of these segments on disk. */
     LogSize size() {
-        return new LogSize(segments.size(), finishedBytes + last().allocatedTo());
+        return new LogSize(
+                segments.size(),
+                segments.stream().mapToLong(Segment::allocatedTo).sum());
     }
 
     /** Closes all files; the row is empty afterwards. */
@@ -167,13 +157,6 @@ final class SegmentRow implements AutoCloseable {
         forgotten.clear();
         while (!segments.isEmpty()) {
             segments.removeLast().close();
-        }
-    }
-
-    private void measureFinished() {
-        finishedBytes = 0;
-        for (int i = 0; i < segments.size() - 1; i++) {
-            finishedBytes += segments.get(i).allocatedTo();
         }
     }
 }

@@ -38,11 +38,4 @@ final class SparseIndex {
         int point = Arrays.binarySearch(entries, 0, size, Math.toIntExact(index - firstIndex));
         return offsets[point >= 0 ? point : -point - 2];
     }
-
-    /** Removes the entry at {@code fromIndex} and all later ones. */
-    void truncate(long fromIndex) {
-        while (size > 0 && firstIndex + entries[size - 1] >= fromIndex) {
-            size--;
-        }
-    }
 }
