@@ -44,7 +44,7 @@ final class Backstage extends Simulation {
         return now();
     }
 
-    /** Does something now, and everything that the servers do at once because of it. */
+    /** Runs an action, and then all events that it causes without a delay. */
     void act(Runnable action) {
         action.run();
         runFor(Duration.ZERO);

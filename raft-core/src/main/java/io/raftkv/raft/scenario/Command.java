@@ -17,18 +17,10 @@ import java.util.regex.Pattern;
  * @param session the client's session, empty for none
  * @param sequence number of the request in its session, 0 for none
  * @param key the key
- * @param operation the operation
+ * @param operation {@code =}, {@code +=}, {@code ?=} or {@code -}
  * @param value the operand, empty for none
  */
-record Command(String session, long sequence, String key, Operation operation, String value) {
-
-    /** The operation of a command. */
-    enum Operation {
-        SET,
-        ADD,
-        CREATE,
-        DELETE
-    }
+record Command(String session, long sequence, String key, String operation, String value) {
 
     private static final Pattern TEXT = Pattern.compile(
             "(?:(?<session>\\w+)#(?<sequence>\\d+) )?(?<key>\\w+)(?<operation>\\?=|\\+=|=|-)(?<value>\\w*)");
@@ -44,17 +36,8 @@ record Command(String session, long sequence, String key, Operation operation, S
                 session == null ? "" : session,
                 sequence,
                 matcher.group("key"),
-                operation(matcher),
+                matcher.group("operation"),
                 matcher.group("value"));
-    }
-
-    private static Operation operation(Matcher matcher) {
-        return switch (matcher.group("operation")) {
-            case "=" -> Operation.SET;
-            case "+=" -> Operation.ADD;
-            case "?=" -> Operation.CREATE;
-            default -> Operation.DELETE;
-        };
     }
 
     boolean hasSession() {

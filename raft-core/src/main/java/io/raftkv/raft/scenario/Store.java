@@ -55,19 +55,20 @@ final class Store implements InMemoryStateMachine.State<String> {
         String key = command.key();
         Value value = values.get(key);
         return switch (command.operation()) {
-            case SET -> put(key, command.value());
-            case ADD -> {
+            case "=" -> put(key, command.value());
+            case "+=" -> {
                 long before = value == null ? 0 : Long.parseLong(value.text());
                 yield put(key, Long.toString(before + Long.parseLong(command.value())));
             }
-            case CREATE ->
+            case "?=" ->
                 value == null
                         ? put(key, command.value()) + " with revision " + revision
                         : "refused: " + key + "=" + value.text() + " with revision " + value.revision();
-            case DELETE -> {
+            case "-" -> {
                 values.remove(key);
                 yield key + " is deleted";
             }
+            default -> throw new IllegalArgumentException("not a command: " + command);
         };
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.raft.scenario.command;
 
+import io.raftkv.raft.scenario.transcript.Paint;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -10,10 +11,10 @@ import java.util.List;
  * @param what a scenario's name, {@code list} or {@code all}; empty if there are no arguments, or for {@code --help}
  * @param seed determines what may vary
  * @param output what is printed
- * @param pace whether to wait for the reader
- * @param color when to use colours
+ * @param isStepByStep whether to wait for the reader after each event
+ * @param paint the colours
  */
-record CommandLine(String what, long seed, Output output, Pace pace, Color color) {
+record CommandLine(String what, long seed, Output output, boolean isStepByStep, Paint paint) {
 
     /** What is printed. */
     enum Output {
@@ -22,20 +23,6 @@ record CommandLine(String what, long seed, Output output, Pace pace, Color color
         JSON,
         /** For the explorer. */
         RECORDING
-    }
-
-    /** The pace of the output. */
-    enum Pace {
-        AT_ONCE,
-        STEP_BY_STEP
-    }
-
-    /** When to use colours. */
-    enum Color {
-        ALWAYS,
-        NEVER,
-        /** Only on a terminal. */
-        AUTO
     }
 
     /** Thrown if the command line is invalid. */
@@ -62,24 +49,25 @@ record CommandLine(String what, long seed, Output output, Pace pace, Color color
               --color WHEN        always, never or auto: only on a terminal (default auto)
             """;
 
-    static CommandLine parse(List<String> arguments) throws Unusable {
+    /** @param paintOnTerminal the colours for {@code --color auto} */
+    static CommandLine parse(List<String> arguments, Paint paintOnTerminal) throws Unusable {
         var names = new ArrayList<String>();
         long seed = 1;
         var output = Output.TRANSCRIPT;
-        var pace = Pace.AT_ONCE;
-        var color = Color.AUTO;
+        boolean isStepByStep = false;
+        var paint = paintOnTerminal;
         Iterator<String> rest = withoutEqualsSigns(arguments).iterator();
         while (rest.hasNext()) {
             String argument = rest.next();
             switch (argument) {
-                case "--step" -> pace = Pace.STEP_BY_STEP;
+                case "--step" -> isStepByStep = true;
                 case "--diagram" -> output = Output.DIAGRAM;
                 case "--json" -> output = Output.JSON;
                 case "--recording" -> output = Output.RECORDING;
                 case "--seed" -> seed = number(valueOf(argument, rest));
-                case "--color" -> color = color(valueOf(argument, rest));
+                case "--color" -> paint = paint(valueOf(argument, rest), paintOnTerminal);
                 case "--help", "-h" -> {
-                    return new CommandLine("", seed, output, pace, color);
+                    return new CommandLine("", seed, output, isStepByStep, paint);
                 }
                 default -> names.add(nameFrom(argument));
             }
@@ -87,7 +75,7 @@ record CommandLine(String what, long seed, Output output, Pace pace, Color color
         if (names.size() > 1) {
             throw new Unusable("expected one scenario, not " + String.join(" and ", names));
         }
-        return new CommandLine(names.isEmpty() ? "" : names.getFirst(), seed, output, pace, color);
+        return new CommandLine(names.isEmpty() ? "" : names.getFirst(), seed, output, isStepByStep, paint);
     }
 
     /** Splits {@code --seed=7} into {@code --seed 7}. */
@@ -121,11 +109,11 @@ record CommandLine(String what, long seed, Output output, Pace pace, Color color
         }
     }
 
-    private static Color color(String value) throws Unusable {
+    private static Paint paint(String value, Paint paintOnTerminal) throws Unusable {
         return switch (value) {
-            case "always" -> Color.ALWAYS;
-            case "never" -> Color.NEVER;
-            case "auto" -> Color.AUTO;
+            case "always" -> Paint.ANSI;
+            case "never" -> Paint.NONE;
+            case "auto" -> paintOnTerminal;
             default -> throw new Unusable("--color is " + value + ", but must be always, never or auto");
         };
     }

@@ -71,7 +71,7 @@ public final class ScenarioCommand {
     int run(List<String> arguments) {
         CommandLine line;
         try {
-            line = CommandLine.parse(arguments);
+            line = CommandLine.parse(arguments, paintOnTerminal);
         } catch (CommandLine.Unusable e) {
             err.println("scenario: " + e.getMessage() + "; see scenario --help");
             return NOT_UNDERSTOOD;
@@ -180,18 +180,14 @@ public final class ScenarioCommand {
     }
 
     private Transcript transcript(CommandLine line) {
-        Paint paint = switch (line.color()) {
-            case ALWAYS -> Paint.ANSI;
-            case NEVER -> Paint.NONE;
-            case AUTO -> paintOnTerminal;
-        };
+
         var detail = line.output() == CommandLine.Output.DIAGRAM ? Transcript.Detail.DIAGRAM : Transcript.Detail.FULL;
         Runnable pause = () -> {};
-        if (line.pace() == CommandLine.Pace.STEP_BY_STEP) {
+        if (line.isStepByStep()) {
             err.println("scenario: press Enter to see the next event");
             pause = this::waitForReader;
         }
-        return new Transcript(out::println, paint, detail, pause);
+        return new Transcript(out::println, line.paint(), detail, pause);
     }
 
     /** Returns when Enter is pressed or the input ends. */

@@ -81,15 +81,15 @@ public final class Transcript implements Audience {
     @Override
     public void see(Event event) {
         if (curtains > 0) {
-            seeNothing(event);
+            follow(event);
         } else if (!routine.covers(event)) {
             print(event);
             pause.run();
         }
     }
 
-    /** Updates the servers' lifelines without printing. */
-    private void seeNothing(Event event) {
+    /** Updates the curtains and the servers' lifelines without printing. */
+    private void follow(Event event) {
         switch (event) {
             case Event.CurtainFalls ignored -> curtains++;
             case Event.CurtainRises ignored -> curtains--;
@@ -105,20 +105,16 @@ public final class Transcript implements Audience {
 
     private void print(Event event) {
         finishRoutine();
+        if (!(event instanceof Event.Stepped)) {
+            follow(event);
+        }
         switch (event) {
             case Event.Stepped stepped -> stepped(stepped);
-            case Event.Cast(var servers) -> {
-                lifelines.cast(servers);
-                namesAreDue = true;
-            }
-            case Event.Started(long time, var view) -> {
-                lifelines.up(view.server(), view.state().role());
+            case Event.Cast ignored -> namesAreDue = true;
+            case Event.Started(long time, var view) ->
                 event(time, lifelines.at(view.server()), "S" + view.server() + " starts");
-            }
-            case Event.Ended(long time, long server, var how) -> {
-                lifelines.down(server);
+            case Event.Ended(long time, long server, var how) ->
                 event(time, lifelines.end(server), "S" + server + " " + how);
-            }
             case Event.PartArrived(long time, var part) ->
                 event(time, lifelines.arrow(part.from(), part.to(), Lifelines.Arrow.ARRIVES), Words.of(part));
             case Event.Lost(long time, var parcel, var why) ->
@@ -133,10 +129,7 @@ public final class Transcript implements Audience {
                 Wrapped.lines("✗ " + what, TEXT_WIDTH).forEach(line -> line(paint.bad(line)));
             }
             case Event.Said(var text) -> said(text);
-            case Event.CurtainFalls(var text) -> {
-                said(text);
-                curtains++;
-            }
+            case Event.CurtainFalls(var text) -> said(text);
             case Event.CurtainRises ignored -> {}
             case Event.Confirmed(var claim) -> {
                 namesAreDue = true;
@@ -166,7 +159,8 @@ public final class Transcript implements Audience {
         } else if (lastStepBy != server) {
             event(stepped.time(), lifelines.at(server), "S" + server + " continues");
         }
-        lifelines.up(server, stepped.after().state().role());
+        follow(stepped); // only now, because the message arrived in the former role
+
         if (detail == Detail.FULL) {
             for (Rule rule : new LinkedHashSet<>(step.effects().rules())) {
                 detail("[" + rule.source() + "] " + rule.text() + " (" + rule.method() + ")", paint::source);
