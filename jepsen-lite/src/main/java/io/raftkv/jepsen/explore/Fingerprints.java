@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The fields of the JDK's classes cannot be read. Its values and containers count by their content; its other objects,
  * such as loggers, do not count.
  *
- * <p>All times are the same, because a {@link LoneServer} sees to it that a timer can always run out.
+ * <p>All times count as equal, because a {@link LoneServer} lets a timer elapse at any moment.
  */
 final class Fingerprints {
 
