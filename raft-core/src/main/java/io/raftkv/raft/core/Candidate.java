@@ -33,7 +33,7 @@ final class Candidate implements Role {
         return electionDeadline;
     }
 
-    /** If election timeout elapses: start new election (P Figure 2). */
+    /** If election timeout elapses: start new election (P Figure 2). With pre-vote, the server first asks again. */
     @Override
     public Role onTick(Raft raft) {
         return raft.now() < electionDeadline ? this : raft.campaign();

@@ -93,7 +93,7 @@ final class Leader implements Role {
 
     // Commands.
 
-    /** If command received from client: append entry to local log (P Figure 2). */
+    /** If command received from client: append entry to local log (P Figure 2). Its own clients arrive here, too. */
     @Override
     public void onProposals(ForwardedProposals request, Raft raft) {
         for (Proposal proposal : request.proposals()) {

@@ -68,8 +68,8 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     }
 
     /**
-     * Clients propose commands. Only a leader accepts them, because no proposal is forwarded twice. Other servers do
-     * not refuse them either: this may be a late copy of a message whose proposals were accepted while this server led.
+     * Clients propose commands. Only a leader accepts them. Other servers neither forward them again nor refuse them,
+     * because this may be a late copy of a message whose proposals were accepted while this server led.
      * The sender learns from the change of leader that their outcome is unknown.
      */
     default void onProposals(ForwardedProposals request, Raft raft) {}

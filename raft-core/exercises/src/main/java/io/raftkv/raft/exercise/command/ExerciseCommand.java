@@ -160,7 +160,6 @@ public final class ExerciseCommand {
         folder.removeResult("failure.html"); // an open tab must not show the failure of earlier code after a reload
         if (page.isPresent()) {
             String link = folder.writeResult("failure.html", page.get()).toUri().toString();
-            out.println();
             out.println("Step through it beside your code: " + link);
             if (!staysClosed) {
                 open(link);

@@ -85,6 +85,9 @@ final class VerdictText {
             lines.add("The last lines that your code printed in this run:");
             last(printed, MAX_PRINTED_LINES).forEach(line -> lines.add("  " + shortened(line)));
         }
+        if (!lines.getLast().isEmpty()) {
+            lines.add("");
+        }
     }
 
     private void addStory(List<String> story) {

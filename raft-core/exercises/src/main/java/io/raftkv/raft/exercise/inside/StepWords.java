@@ -75,9 +75,9 @@ final class StepWords {
                 .filter(text -> !known.contains(text))
                 .forEach(actions::add);
         addWrites(effects.writes(), actions);
-        effects.messages().forEach(message -> actions.add(of(message) + " at once"));
-        effects.messagesWhenDurable().forEach(message -> actions.add(of(message) + " when its writes are durable"));
-        effects.snapshotsToSend().forEach(message -> actions.add(of(message) + " at once"));
+        effects.messages().forEach(message -> actions.add(of(message) + Examiner.AT_ONCE));
+        effects.messagesWhenDurable().forEach(message -> actions.add(of(message) + Examiner.WHEN_DURABLE));
+        effects.snapshotsToSend().forEach(message -> actions.add(of(message) + Examiner.AT_ONCE));
         effects.grantedReads()
                 .forEach(read -> actions.add("serves read " + read.readId() + " at index " + read.readIndex()));
         for (Effects.Refused refused : effects.refusals()) {

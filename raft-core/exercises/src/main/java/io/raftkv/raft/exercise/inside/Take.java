@@ -52,6 +52,9 @@ final class Take implements Examiner.Film {
 
     private long electionTimeout;
 
+    /** The time of the first step, which the recording shows as 0. */
+    private long origin = -1;
+
     /** {@code lead} is described at {@link Examiner#film}. */
     Take(List<Step> lead) {
         this.lead = lead;
@@ -84,12 +87,12 @@ final class Take implements Examiner.Film {
     }
 
     void stopped(long server, String how) {
-        long time = now;
+        long time = shownTime();
         tell(server, how, recording -> recording.stopped(time, server, how));
     }
 
     void happened(long server, String what) {
-        long time = now;
+        long time = shownTime();
         tell(server, what, recording -> recording.happened(time, server, what));
     }
 
@@ -101,7 +104,7 @@ final class Take implements Examiner.Film {
 
     void started(Raft raft) {
         electionTimeout = raft.config().electionTimeout().toNanos();
-        var start = StepObserver.Start.of(raft, now);
+        var start = StepObserver.Start.of(raft, shownTime());
         add(
                 new Step(raft.self(), "starts", StepWords.ofStart(start.state()), 0, List.of(), lines),
                 false,
@@ -111,6 +114,7 @@ final class Take implements Examiner.Film {
     /** Lets a server take a step with effects of its own, so that they can be told apart from those of other steps. */
     void step(Raft raft, long time, @Nullable Input input, Effects effects, Consumer<Effects> step) {
         now = Math.max(now, time);
+        origin = origin < 0 ? now : origin;
         var before = StepWords.State.of(raft);
         var own = Effects.followed();
         lines = new LinkedHashSet<>();
@@ -151,7 +155,7 @@ final class Take implements Examiner.Film {
             StepWords.State before,
             StepWords.State after,
             List<String> actions) {
-        var step = new StepObserver.Step(server, now, input, effects, before.server(), after.server());
+        var step = new StepObserver.Step(server, shownTime(), input, effects, before.server(), after.server());
         long timer = after.electionDeadline() == before.electionDeadline() ? 0 : after.electionDeadline();
         List<String> rules = effects.rules().stream().map(Rule::name).toList();
         List<PeerProgress> followers = after.followers();
@@ -160,6 +164,10 @@ final class Take implements Examiner.Film {
             recording.stepped(step);
             recording.progress(followers);
         });
+    }
+
+    private long shownTime() {
+        return origin < 0 ? 0 : now - origin;
     }
 
     private void add(Step step, boolean isIdle, Consumer<Recording> write) {

@@ -2,6 +2,7 @@ package io.raftkv.raft.exercise.judge;
 
 import io.raftkv.raft.exercise.judge.Examiner.Step;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,6 +43,10 @@ record Divergence(int position, List<String> difference) {
     private static List<String> compare(Step own, Step correct) {
         List<String> extra = without(own.actions(), correct.actions());
         List<String> missing = without(correct.actions(), own.actions());
+        if (Collections.disjoint(withoutTiming(extra), withoutTiming(missing))) {
+            extra = withoutTiming(extra);
+            missing = withoutTiming(missing);
+        }
         var sentences = new ArrayList<String>();
         if (!extra.isEmpty()) {
             sentences.add("With your code, S" + own.server() + " " + String.join("; ", extra) + ".");
@@ -60,6 +65,13 @@ record Divergence(int position, List<String> difference) {
         return actions.stream()
                 .filter(action -> !others.contains(action))
                 .distinct()
+                .toList();
+    }
+
+    /** When a message leaves is worth saying only if that is the difference. */
+    private static List<String> withoutTiming(List<String> actions) {
+        return actions.stream()
+                .map(action -> action.replace(Examiner.AT_ONCE, "").replace(Examiner.WHEN_DURABLE, ""))
                 .toList();
     }
 

@@ -15,6 +15,12 @@ public interface Examiner {
     /** The {@link Step#event} of a tick. */
     String TICK = "looks at its timer";
 
+    /** The end of one of the {@link Step#actions} that sends a message without waiting for the disk. */
+    String AT_ONCE = " at once";
+
+    /** The end of one that waits for it. */
+    String WHEN_DURABLE = " when its writes are durable";
+
     /**
      * How a core has failed.
      *
