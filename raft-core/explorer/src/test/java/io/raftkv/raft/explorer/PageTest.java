@@ -96,6 +96,9 @@ class PageTest {
     void everyControlHasANameThatCanBeHeard() throws IOException {
         for (String run : List.of("#3.t2", "#5.t2.d1.x3", "#&first-election", "#&vote-survives-a-crash")) {
             browser.open(PAGE + run);
+            if (run.endsWith("vote-survives-a-crash")) {
+                awaitRecording();
+            }
             assertThat(browser.spoken()).as(run).hasSizeGreaterThan(15).noneMatch(name -> name.matches("\\w+ \\W*"));
         }
         browser.open(PAGE + "#3.t2");

@@ -6,6 +6,7 @@ import io.raftkv.raft.exercise.course.Exercise;
 /** A page with a student's methods beside the project's. */
 final class Comparison {
 
+    @SuppressWarnings("InlineFormatString") // too long to read inside a method
     private static final String PAGE = """
             <!doctype html>
             <html lang="en">
@@ -25,21 +26,19 @@ final class Comparison {
             %2$s</html>
             """;
 
-    private static final String METHOD = """
-            <h2>%s</h2>
-            <div>
-            <figure><figcaption>Yours</figcaption><pre>%s</pre></figure>
-            <figure><figcaption>The project's</figcaption><pre>%s</pre></figure>
-            </div>
-            """;
-
     private Comparison() {}
 
     static String of(Exercise exercise, Core students) {
         var methods = new StringBuilder();
         for (Core.Method projects : exercise.solution()) {
             String own = students.versionOf(projects).map(Core.Method::text).orElse("(removed)");
-            methods.append(METHOD.formatted(projects.fullName(), escaped(own), escaped(projects.text())));
+            methods.append("""
+                    <h2>%s</h2>
+                    <div>
+                    <figure><figcaption>Yours</figcaption><pre>%s</pre></figure>
+                    <figure><figcaption>The project's</figcaption><pre>%s</pre></figure>
+                    </div>
+                    """.formatted(projects.fullName(), escaped(own), escaped(projects.text())));
         }
         return PAGE.formatted(escaped(exercise.title()), methods);
     }

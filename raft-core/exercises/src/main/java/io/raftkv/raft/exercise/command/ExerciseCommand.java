@@ -56,6 +56,7 @@ public final class ExerciseCommand {
             usageHelp = true,
             scope = ScopeType.INHERIT,
             description = "print this help")
+    @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean wantsHelp;
 
     private ExerciseCommand(PrintWriter out) {
@@ -260,7 +261,7 @@ public final class ExerciseCommand {
                 }
                 return;
             } catch (IOException notInstalled) {
-                continue; // the link is printed in any case
+                // Try the next one. The link is printed in any case
             }
         }
     }

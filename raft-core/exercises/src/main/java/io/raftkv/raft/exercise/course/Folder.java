@@ -49,7 +49,7 @@ public record Folder(Path path, Exercise exercise) {
     private static final String SCRIPT = """
             #!/bin/sh
             # Runs raft-core/bin/exercise for this folder. If raft-kv is somewhere else, set RAFTKV_HOME.
-            home='%s'
+            home='HOME'
             RAFTKV_EXERCISE_COMMAND="$0" RAFTKV_EXERCISE_DIR="$(dirname "$0")" exec "${RAFTKV_HOME:-$home}/raft-core/bin/exercise" "$@"
             """;
 
@@ -84,7 +84,7 @@ public record Folder(Path path, Exercise exercise) {
         files.computeIfPresent("pom.xml", (name, pom) -> pom.replace("EXERCISE", "raft-" + exercise.name()));
         files.put("README.md", exercise.sheet() + HOW_TO_WORK);
         files.put(".gitignore", "target/\n");
-        files.put("exercise", SCRIPT.formatted(home.toString().replace("'", "'\\''")));
+        files.put("exercise", SCRIPT.replace("'HOME'", "'" + home.toString().replace("'", "'\\''") + "'"));
         files.put(MARK, exercise.name() + "\n");
         for (var file : files.entrySet()) {
             Files.createDirectories(path.resolve(file.getKey()).getParent());

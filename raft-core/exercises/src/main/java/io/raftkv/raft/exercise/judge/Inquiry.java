@@ -212,7 +212,7 @@ final class Inquiry {
                         || tasks.contains(method.fullName())
                         || !Core.ofProject().hasSame(method))
                 .sorted(Comparator.comparing((Core.Method method) -> !tasks.contains(method.fullName()))
-                        .thenComparing(method -> -ofRules.lastIndexOf(method.fullName())))
+                        .thenComparingInt(method -> -ofRules.lastIndexOf(method.fullName())))
                 .toList();
     }
 
