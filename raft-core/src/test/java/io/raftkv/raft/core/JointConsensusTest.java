@@ -74,6 +74,33 @@ class JointConsensusTest {
     }
 
     @Test
+    void candidateInAJointConfigurationNeedsTheVotesOfBothMajorities() { // P 6
+        var joint = Configuration.of(1L, 4L, 5L).jointWith(Configuration.of(1L, 2L, 3L));
+        Solo server = Solo.started(3, PersistentState.EMPTY);
+        var entries = List.of(LogEntry.configuration(1, 1, 0, 0, joint));
+        server.receive(new AppendEntries(2, 1, 1, LogPosition.ORIGIN, entries, 0, 0));
+        server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2));
+        for (long voter : List.of(1L, 4L, 5L)) {
+            server.receive(new RequestVoteResponse(voter, 1, 2, true));
+        }
+        assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
+        server.receive(new RequestVoteResponse(2, 1, 2, true));
+        assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
+    }
+
+    @Test
+    void truncationUndoesAllConfigurationsAmongTheDeletedEntries() { // P 6
+        var old = Configuration.of(1L, 2L, 3L);
+        var target = Configuration.of(1L, 2L);
+        Solo server = Solo.follower();
+        var entries = List.of(
+                LogEntry.configuration(1, 1, 0, 0, target.jointWith(old)), LogEntry.configuration(2, 1, 0, 0, target));
+        server.receive(new AppendEntries(2, 1, 1, LogPosition.ORIGIN, entries, 0, 0));
+        server.receive(new AppendEntries(3, 1, 2, LogPosition.ORIGIN, List.of(Solo.entry(1, 2)), 0, 0));
+        assertThat(server.raft().configuration()).isEqualTo(old);
+    }
+
+    @Test
     void configurationIsInForceAsSoonAsItIsInTheLog() {
         var cluster = Cluster.of(3);
         cluster.elect(1);

@@ -142,6 +142,32 @@ class LeadershipTransferTest {
     }
 
     @Test
+    void targetNeedsTheUncommittedEntriesToo() { // D 3.10
+        Solo leader = Solo.leader();
+        leader.acknowledge(1, 1);
+        leader.acknowledge(2, 1);
+        leader.propose();
+        var order = new TimeoutNow(1, 2, 1);
+        assertThat(leader.give(new Input.TransferRequested(2)).messages()).doesNotContain(order);
+        assertThat(leader.acknowledge(2, 2).messages()).contains(order);
+    }
+
+    @Test
+    void transferThatHasEndedLeavesNoTimerDue() { // D 3.10
+        var cluster = handingOverInVain();
+        cluster.run(Cluster.ELECTION_TIMEOUT.plus(HEARTBEAT));
+        assertThat(cluster.server(1).nextDeadline()).isGreaterThan(cluster.now());
+    }
+
+    @Test
+    void secondTransferSucceedsAfterTheFirstHasFailed() { // D 3.10
+        var cluster = handingOverInVain();
+        cluster.run(Cluster.ELECTION_TIMEOUT.plus(HEARTBEAT));
+        cluster.transfer(1, 2);
+        assertThat(cluster.server(2).isLeader()).isTrue();
+    }
+
+    @Test
     void targetThatActsAfterTheTransferWasGivenUpDeposesTheLeaderAndNothingIsLost() {
         var cluster = Cluster.of(3);
         cluster.elect(1);

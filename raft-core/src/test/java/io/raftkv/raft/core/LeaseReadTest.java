@@ -36,6 +36,17 @@ class LeaseReadTest {
     }
 
     @Test
+    void laterRoundServesTheReadsOfARoundThatWasLost() { // D 6.4
+        var cluster = withLeases(3);
+        cluster.elect(1);
+        cluster.give(1, new Input.ReadRequested(7));
+        cluster.loseMessages();
+        assertThat(cluster.grantedReads(1)).isEmpty();
+        cluster.advance(HEARTBEAT, 1);
+        assertThat(cluster.grantedReads(1)).containsExactly(new Effects.GrantedRead(7, 1));
+    }
+
+    @Test
     void heartbeatsRenewTheLease() {
         var cluster = withLease();
         cluster.run(Duration.ofSeconds(10));

@@ -78,6 +78,32 @@ class ReadIndexTest {
     }
 
     @Test
+    void leaderServesReadsWhileLaterEntriesAreUncommitted() { // D 6.4
+        Solo leader = Solo.leader();
+        leader.acknowledge(1, 1);
+        leader.acknowledge(2, 1);
+        leader.propose();
+        leader.give(new Input.ReadRequested(7));
+        assertThat(leader.receive(new AppendEntriesResponse.Accepted(2, 1, 1, 1, 1))
+                        .grantedReads())
+                .containsExactly(new Effects.GrantedRead(7, 1));
+    }
+
+    @Test
+    void leaderThatStepsDownAlsoRefusesTheReadsThatWaitForARound() { // D 6.4
+        var cluster = Cluster.of(3);
+        cluster.elect(1);
+        cluster.isolate(1L);
+        cluster.give(1, new Input.ReadRequested(7));
+        cluster.give(1, new Input.ReadRequested(8));
+        cluster.run(Cluster.ELECTION_TIMEOUT.multipliedBy(2));
+        assertThat(cluster.refusals(1))
+                .containsExactlyInAnyOrder(
+                        new Effects.Refused.ReadRefused(7, Refusal.NOT_LEADER),
+                        new Effects.Refused.ReadRefused(8, Refusal.NOT_LEADER));
+    }
+
+    @Test
     void followerAsksTheLeader() {
         var cluster = Cluster.of(3);
         cluster.elect(1);

@@ -178,6 +178,12 @@ class ReplicationTest {
     }
 
     @Test
+    void valueThatAMajorityHasReachedCanBeNegative() { // as System.nanoTime can
+        assertThat(Configuration.of(1L, 2L, 3L).reachedByMajority(server -> -server))
+                .isEqualTo(-2);
+    }
+
+    @Test
     void leaderSkipsAWholeTermForEachAnswer() { // P 5.3, end
         var raft = leader(5, 1, 1, 1, 4, 4, 5, 5, 6, 6, 6); // P Figure 7
         var effects = new Effects();
@@ -200,6 +206,25 @@ class ReplicationTest {
         var effects = new Effects();
         raft.replicate(0, effects);
         assertThat(appendsTo(2, effects)).isEmpty();
+    }
+
+    @Test
+    void rejectionThatArrivesTwiceIsUsedOnce() { // P 5.3
+        Solo leader = Solo.leader(1, 1, 1);
+        var rejection = new AppendEntriesResponse.Rejected(2, 1, 2, 0, 3, new LogPosition(1, 1));
+        assertThat(appendsTo(2, leader.receive(rejection))).hasSize(1);
+        assertThat(appendsTo(2, leader.receive(rejection))).isEmpty();
+    }
+
+    @Test
+    void lateRejectionDoesNotMoveNextIndexBackToAcknowledgedEntries() { // P 5.3
+        Solo leader = Solo.leader(1, 1, 1);
+        leader.acknowledge(2, 4);
+        leader.propose();
+        var late = new AppendEntriesResponse.Rejected(2, 1, 2, 0, 5, new LogPosition(3, 1));
+        assertThat(appendsTo(2, leader.receive(late)))
+                .extracting(request -> request.prevLog().index())
+                .containsExactly(4L);
     }
 
     @Test

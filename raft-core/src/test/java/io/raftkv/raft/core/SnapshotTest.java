@@ -326,6 +326,13 @@ class SnapshotTest {
     }
 
     @Test
+    void entriesOfALogThatASnapshotReplacedAreNoLongerInMemory() { // P Figure 13, 7.
+        var solo = Solo.follower(1, 1, 1, 1, 1);
+        solo.receive(install(2, 3, 2));
+        assertThat(solo.raft().log().isInMemory(4)).isFalse();
+    }
+
+    @Test
     void snapshotIsAcknowledgedWhenTheLogBehindItIsDurable() {
         var effects = Solo.follower(1).receive(install(1, 9, 1));
         assertThat(effects.messages()).isEmpty();
