@@ -39,18 +39,11 @@ public final class BatchLeases {
         news.add(listener -> listener.recorded(lease));
     }
 
-    /** Removes a lease's record. {@link RevisionWriter#revoke} deletes and detaches its keys before. */
+    /** Removes a lease's record. A {@link LeaseRevocation} deletes its keys before. */
     public void end(long id) {
         count--;
         LeaseRecords.remove(transaction, id);
         news.add(listener -> listener.ended(id));
-    }
-
-    /** Up to {@code max} keys that are attached to a lease, in order, starting with {@code first}. */
-    List<ByteString> keysFrom(ByteString first, long id, int max) {
-        var keys = new ArrayList<ByteString>();
-        LeaseRecords.forEachKey(transaction, id, first, key -> keys.add(key) && keys.size() < max);
-        return keys;
     }
 
     /** Moves a key from one lease to another; 0 means no lease. */

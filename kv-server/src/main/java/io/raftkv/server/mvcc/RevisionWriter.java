@@ -191,18 +191,9 @@ public final class RevisionWriter implements TxnRunner.Source {
         return found;
     }
 
-    /** Deletes a lease and all its keys. Attached keys always exist, so this does not check them. */
+    /** Deletes a lease and all its keys. */
     public void revoke(long lease) {
-        List<ByteString> attached;
-        var next = ByteString.EMPTY;
-        do {
-            attached = leases.keysFrom(next, lease, deletesPerStep);
-            for (ByteString key : attached) {
-                next = key;
-                delete(key);
-                leases.move(key, lease, 0);
-            }
-        } while (attached.size() == deletesPerStep);
+        new LeaseRevocation(transaction, lease).deleteKeys(deletesPerStep, this::delete);
         leases.end(lease);
     }
 
