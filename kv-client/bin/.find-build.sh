@@ -66,6 +66,8 @@ raftkv_is_outdated() {
   for module in "$@"; do
     [[ -d "$raftkv_root/$module/src/main" ]] || return
     sources+=("$raftkv_root/$module"/{pom.xml,src/main})
+    # The exercises contain the tests of the core.
+    [[ "$module" != raft-core/exercises ]] || sources+=("$raftkv_root/raft-core/src/test/java/io/raftkv/raft/core")
     # The jar of raft-core contains the explorer's page.
     [[ ! -d "$raftkv_root/$module/explorer/src/main/web" ]] || sources+=("$raftkv_root/$module/explorer/src/main/web")
   done

@@ -12,6 +12,7 @@ import io.raftkv.raft.exercise.judge.Verdict;
 import io.raftkv.raft.storage.FileTrouble;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -84,8 +85,9 @@ public final class ExerciseCommand {
         return VerdictText.oneLine(
                 switch (thrown) {
                     case Unusable unusable -> String.valueOf(unusable.getMessage());
-                    case IOException trouble ->
-                        "cannot use " + trouble.getMessage() + ": " + FileTrouble.reason(trouble);
+                    case FileSystemException trouble ->
+                        "cannot use " + trouble.getFile() + ": " + FileTrouble.reason(trouble);
+                    case IOException trouble -> "cannot read or write a file: " + FileTrouble.reason(trouble);
                     default -> throw thrown;
                 });
     }
@@ -125,7 +127,7 @@ public final class ExerciseCommand {
             out.printf("%-10s%s:%d %s%n", label, folder.sourceOf(method.type()), line, method.name());
             label = "";
         }
-        out.println("Check     " + Path.of(".").resolve(folder.path()).resolve("exercise") + " check");
+        out.println("Check     " + forShell(Path.of(".").resolve(folder.path()).resolve("exercise")) + " check");
     }
 
     /** The student's latest solution that passes. A bug in it would otherwise fail the new exercise. */
@@ -171,9 +173,12 @@ public final class ExerciseCommand {
         }
         out.println();
         compare(folder, core);
-        String dir = directory == null || System.getenv("RAFTKV_EXERCISE_DIR") != null ? "" : " --dir " + directory;
+        String dir = directory == null || System.getenv("RAFTKV_EXERCISE_DIR") != null
+                ? ""
+                : " --dir " + forShell(directory);
         out.println(Course.after(folder.exercise())
-                .map(next -> "Next: " + next.title() + ". Run: " + program + " start " + next.name() + dir)
+                .map(next -> "Next: " + next.title() + ". Run: " + forShell(Path.of(program)) + " start " + next.name()
+                        + dir)
                 .orElse("That was the last exercise."));
         return PASSED;
     }
@@ -232,6 +237,11 @@ public final class ExerciseCommand {
             result = line.startsWith("passed") ? result : NOT_PASSED;
         }
         return result;
+    }
+
+    private static String forShell(Path path) {
+        String text = path.toString();
+        return text.matches("[\\w./+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     private void compare(Folder folder, Core core) throws IOException {

@@ -74,10 +74,11 @@ final class VerdictText {
             add("Step " + failed.story().size(), "is where S" + step.server() + " first goes wrong.");
             step.difference().forEach(sentence -> add("", sentence));
             add("Rule", step.rule());
-            step.code().stream()
-                    .findFirst()
-                    .ifPresent(ran -> lines.add(
-                            labelled("Look at", folder.sourceOf(ran.type()) + ":" + ran.from() + " " + ran.method())));
+            String label = step.hasCause() ? "Look at" : "These ran";
+            for (var ran : step.hasCause() ? step.code().subList(0, 1) : step.code()) {
+                lines.add(labelled(label, folder.sourceOf(ran.type()) + ":" + ran.from() + " " + ran.method()));
+                label = "";
+            }
         });
         List<String> printed = failed.printed().lines().toList();
         if (!printed.isEmpty()) {

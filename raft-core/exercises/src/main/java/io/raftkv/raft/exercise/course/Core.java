@@ -49,7 +49,7 @@ public final class Core {
 
         /** Whether it is still as an exercise has handed it out. */
         public boolean isUnwritten() {
-            return body.contains(placeholder(fullName()));
+            return body.lines().map(String::strip).anyMatch(placeholder(fullName())::equals);
         }
 
         /** Its text, without the indentation of its class. */

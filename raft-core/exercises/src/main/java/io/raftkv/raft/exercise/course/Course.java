@@ -5,6 +5,7 @@ import io.raftkv.jepsen.explore.Search;
 import io.raftkv.raft.exercise.course.Exercise.Exam;
 import io.raftkv.raft.mistake.Mistake;
 import io.raftkv.raft.mistake.Mistakes;
+import io.raftkv.raft.mistake.Replacement;
 import java.util.List;
 import java.util.Optional;
 
@@ -80,10 +81,16 @@ public final class Course {
             List.of(),
             true);
 
+    /** The planted mistake about votes is also in the pre-vote, which the student does not know yet. */
+    private static final Replacement COMPARES_TERMS_ONLY = Replacement.ofCore(
+            "core.LogPosition",
+            "term > other.term || (term == other.term && index >= other.index)",
+            "term >= other.term");
+
     /** In the order in which they are meant to be done. */
     public static final List<Exercise> EXERCISES = List.of(
             write("elections", ELECTIONS),
-            find("bug-1", Mistakes.VOTES_FOR_OLD_LOG, ELECTIONS),
+            Exercise.of("bug-1", List.of(COMPARES_TERMS_ONLY), ELECTIONS),
             write("log-matching", LOG_MATCHING),
             find("bug-2", Mistakes.ACKNOWLEDGES_TOO_MUCH, LOG_MATCHING),
             write("commit-rule", COMMIT_RULE),

@@ -106,7 +106,7 @@ final class Take implements Examiner.Film {
         electionTimeout = raft.config().electionTimeout().toNanos();
         var start = StepObserver.Start.of(raft, shownTime());
         add(
-                new Step(raft.self(), "starts", StepWords.ofStart(start.state()), 0, List.of(), lines),
+                new Step(raft.self(), Examiner.START, StepWords.ofStart(start.state()), 0, List.of(), lines),
                 false,
                 recording -> recording.started(start));
     }

@@ -12,6 +12,9 @@ import java.util.function.IntFunction;
  */
 public interface Examiner {
 
+    /** The {@link Step#event} of a start. */
+    String START = "starts";
+
     /** The {@link Step#event} of a tick. */
     String TICK = "looks at its timer";
 

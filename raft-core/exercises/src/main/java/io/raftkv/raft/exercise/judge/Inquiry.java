@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,8 +44,8 @@ final class Inquiry {
     private static final Set<String> METHODS_OF_RULES =
             Arrays.stream(Rule.values()).map(Rule::method).collect(Collectors.toSet());
 
-    /** Each suspect costs a compilation. */
-    private static final int MAX_SUSPECTS = 3;
+    /** Each suspect costs a compilation. No exercise has more methods. */
+    private static final int MAX_SUSPECTS = 6;
 
     private final Exercise exercise;
     private final Core core;
@@ -79,13 +80,8 @@ final class Inquiry {
             }
         }
         List<Step> steps = film.steps();
-        List<Step> correct =
-                exercise.isBugHunt() ? List.of() : reference.film(trial, steps).steps();
-        Optional<Divergence> divergence = Divergence.between(steps, correct);
-        int at = divergence.map(Divergence::position).orElse(-1);
-        Optional<WrongStep> wrong = at < 0
-                ? Optional.empty()
-                : Optional.of(wrongStep(trial, divergence.orElseThrow(), steps, correct.get(at)));
+        Optional<WrongStep> wrong = exercise.isBugHunt() ? Optional.empty() : wrongStep(trial, steps);
+        int at = wrong.map(WrongStep::position).orElse(-1);
 
         String recording = film.recording(
                 "Your code in " + nameOf(trial),
@@ -134,11 +130,17 @@ final class Inquiry {
         };
     }
 
-    /** One sentence for each step in which something happened. What a server sends next belongs to its step. */
+    /**
+     * One sentence for each step in which something happened, numbered as on the page: the first starts are left out, and
+     * what a server sends next belongs to its step.
+     */
     private static List<String> story(List<Step> steps, boolean needsLast) {
         var story = new ArrayList<String>();
         Optional<String> untold = Optional.empty();
-        for (int at = 0; at < steps.size(); at++) {
+        int opening = (int) steps.stream()
+                .takeWhile(step -> step.event().equals(Examiner.START))
+                .count();
+        for (int at = needsLast ? Math.min(opening, steps.size() - 1) : opening; at < steps.size(); at++) {
             Step step = steps.get(at);
             if (!step.event().isEmpty()) {
                 untold = Optional.of("S" + step.server() + " " + step.event());
@@ -153,45 +155,92 @@ final class Inquiry {
         return story;
     }
 
-    private WrongStep wrongStep(Trial trial, Divergence divergence, List<Step> steps, Step correct) throws IOException {
-        Step own = steps.get(divergence.position());
-        var methods = new ArrayList<>(methodsToShow(own, correct.rules()));
-        List<Core.Method> suspects = methods.stream()
-                .filter(method -> !Core.ofProject().hasSame(method))
-                .limit(MAX_SUSPECTS)
-                .toList();
-        for (Core.Method suspect : suspects) {
-            if (suspects.size() == 1 || isCorrectWithout(suspect, trial, divergence)) {
-                methods.remove(suspect);
-                methods.addFirst(suspect);
-                break;
+    private Optional<WrongStep> wrongStep(Trial trial, List<Step> steps) throws IOException {
+        List<Step> correct = reference.film(trial, steps).steps();
+        Optional<Divergence> divergence = Divergence.between(steps, correct);
+        int end = divergence.map(Divergence::position).orElse(steps.size() - 1);
+        if (end < 0) {
+            return Optional.empty();
+        }
+        List<String> rules = end < correct.size() ? correct.get(end).rules() : List.of();
+        for (var suspect : suspects(steps.subList(0, end + 1), rules).entrySet()) {
+            Core.Method method = suspect.getKey();
+            if (isCorrectWithout(method, trial, divergence)) {
+                // A method that only leaves a wrong value behind has run before the difference shows.
+                int ranAt = suspect.getValue();
+                int at = divergence.isPresent() ? end : ranAt;
+                var code = new ArrayList<>(excerpts(steps.get(ranAt), List.of(method)));
+                var others = new ArrayList<>(methodsToShow(steps.get(at), rules));
+                others.remove(method);
+                code.addAll(excerpts(steps.get(at), others));
+                var difference =
+                        new ArrayList<>(divergence.map(Divergence::difference).orElse(List.of()));
+                if (divergence.isEmpty() || ranAt < end) {
+                    difference.add("The cause is a value that " + method.fullName() + " leaves behind.");
+                }
+                String rule = ruleOf(method, ranAt == end ? rules : List.of());
+                return Optional.of(new WrongStep(at, steps.get(at).server(), difference, rule, true, code));
             }
         }
-        String rule = methods.isEmpty() ? "see the exercise's README.md" : ruleOf(methods.getFirst(), correct);
-        return new WrongStep(own.server(), divergence.difference(), rule, excerpts(own, methods));
+        String rule = rulesOf(rules).reversed().stream()
+                .findFirst()
+                .map(Inquiry::textOf)
+                .orElse("see the exercise's README.md");
+        Step last = steps.get(end);
+        return divergence.map(found -> new WrongStep(
+                end, last.server(), found.difference(), rule, false, excerpts(last, methodsToShow(last, rules))));
     }
 
-    /** Whether the wrong step becomes right if the project's version replaces one of the student's methods. */
-    private boolean isCorrectWithout(Core.Method suspect, Trial trial, Divergence divergence) throws IOException {
-        Optional<Core.Method> projects = Core.ofProject().versionOf(suspect);
-        if (projects.isEmpty()) {
-            return false;
+    /**
+     * The student's versions of the project's methods that ran in these steps, each with the position of the last step in
+     * which it did. Those of this exercise come first, and among them those that ran last.
+     */
+    private Map<Core.Method, Integer> suspects(List<Step> steps, List<String> rules) {
+        var lastRan = new LinkedHashMap<Core.Method, Integer>();
+        var seen = new HashSet<Line>();
+        for (int at = steps.size() - 1; at >= 0; at--) {
+            if (seen.addAll(steps.get(at).lines())) {
+                for (Core.Method method : methodsToShow(steps.get(at), rules)) {
+                    lastRan.putIfAbsent(method, at);
+                }
+            }
         }
-        var mended = CompiledCore.of(core.withBody(suspect, projects.get().body()));
+        var suspects = new LinkedHashMap<Core.Method, Integer>();
+        lastRan.entrySet().stream()
+                .filter(ran -> !Core.ofProject().hasSame(ran.getKey())
+                        && Core.ofProject().versionOf(ran.getKey()).isPresent())
+                .sorted(Comparator.comparing(ran -> !tasks.contains(ran.getKey().fullName())))
+                .limit(MAX_SUSPECTS)
+                .forEach(ran -> suspects.put(ran.getKey(), ran.getValue()));
+        return suspects;
+    }
+
+    /** Whether the wrong step, or else the trial, becomes right if the project's version replaces a method. */
+    private boolean isCorrectWithout(Core.Method suspect, Trial trial, Optional<Divergence> divergence)
+            throws IOException {
+        String body = Core.ofProject().versionOf(suspect).orElseThrow().body();
+        var mended = CompiledCore.of(core.withBody(suspect, body));
         if (!mended.errors().isEmpty()) {
             return false;
         }
+        if (divergence.isEmpty()) {
+            return mended.examiner().run(trial).isEmpty();
+        }
         List<Step> steps = mended.examiner().film(trial, List.of()).steps();
         return Divergence.between(steps, reference.film(trial, steps).steps())
-                .filter(other -> other.position() <= divergence.position())
+                .filter(other -> other.position() <= divergence.get().position())
                 .isEmpty();
     }
 
+    private static String textOf(Rule rule) {
+        return rule.text() + " (" + rule.source() + ")";
+    }
+
     /** The rule that a correct server applies in this method and step, or else what the exercise asks of the method. */
-    private static String ruleOf(Core.Method method, Step correct) {
-        return rulesOf(correct.rules()).reversed().stream()
+    private static String ruleOf(Core.Method method, List<String> applied) {
+        return rulesOf(applied).reversed().stream()
                 .filter(rule -> rule.method().equals(method.fullName()))
-                .map(rule -> rule.text() + " (" + rule.source() + ")")
+                .map(Inquiry::textOf)
                 .findFirst()
                 .or(() -> Course.EXERCISES.stream()
                         .flatMap(each -> each.tasks().stream())

@@ -22,7 +22,8 @@ import java.util.stream.LongStream;
 public final class Judge {
 
     /** A test, and the comment beside its name if that cites the paper or the dissertation. */
-    private static final Pattern TEST = Pattern.compile("@Test\\s+void (\\w+)\\(\\) \\{(?: // ([PD] .*))?");
+    private static final Pattern TEST =
+            Pattern.compile("@Test\\b(?s:.*?)\\bvoid (\\w+)\\(\\)[^{]*\\{(?: // ([PD] .*))?");
 
     private static final int RANDOM_RUNS = 60;
 

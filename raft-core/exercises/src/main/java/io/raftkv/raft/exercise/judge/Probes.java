@@ -35,10 +35,11 @@ final class Probes {
             List.of(RAFT + ".step", RAFT + ".replicate", SERVER + ".crash", SERVER + ".slowDown");
 
     /** Calls after which a run could not be repeated, or the judge could not go on. */
-    private static final Pattern IMPURE = Pattern.compile("java/("
-            + "lang/System\\.(nanoTime|currentTimeMillis|exit)|lang/Math\\.random|time/\\w+\\.now"
-            + "|util/(Splittable)?Random\\.<init>|util/concurrent/(ThreadLocalRandom|Executors|CompletableFuture).*"
-            + "|lang/(Thread|Runtime|Process).*|io/(File|InputStream).*|util/(Scanner|Timer).*|nio/file/.*|net/.*)");
+    private static final Pattern IMPURE = Pattern.compile(
+            "java/("
+                    + "lang/System\\.(nanoTime|currentTimeMillis|exit)|lang/Math\\.random|time/\\w+\\.now"
+                    + "|util/(Splittable)?Random\\.<init>|util/concurrent/(ThreadLocalRandom|Executors|CompletableFuture).*"
+                    + "|lang/(Thread|Runtime|ProcessBuilder)\\..*|io/(File|InputStream).*|util/(Scanner|Timer).*|nio/file/.*|net/.*)");
 
     private Probes() {}
 
@@ -121,6 +122,9 @@ final class Probes {
                         && field.owner.equals("java/lang/System")
                         && field.desc.equals("Ljava/io/PrintStream;")) {
                     code.set(field, camera("out", "()Ljava/io/PrintStream;"));
+                } else if (node instanceof MethodInsnNode call && "printStackTrace()V".equals(call.name + call.desc)) {
+                    code.insertBefore(call, camera("out", "()Ljava/io/PrintStream;"));
+                    call.desc = "(Ljava/io/PrintStream;)V";
                 }
             }
         }

@@ -39,10 +39,18 @@ public sealed interface Verdict {
     /**
      * The first step in which a core does something else than the project's.
      *
+     * @param position its position among all steps of the trial
      * @param server the server that took it
      * @param difference what the server did and a correct one would not, or the other way round, in sentences
      * @param rule the rule for this step, with its source
-     * @param code the methods that ran, first the one that is most likely wrong
+     * @param hasCause whether the first of {@code code} is known to be the cause
+     * @param code the methods to show beside it
      */
-    record WrongStep(long server, List<String> difference, String rule, List<Examiner.Excerpt> code) {}
+    record WrongStep(
+            int position,
+            long server,
+            List<String> difference,
+            String rule,
+            boolean hasCause,
+            List<Examiner.Excerpt> code) {}
 }

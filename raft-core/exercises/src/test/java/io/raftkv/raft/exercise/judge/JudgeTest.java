@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Course;
 import io.raftkv.raft.exercise.course.Exercise;
+import io.raftkv.raft.mistake.Mistakes;
 import io.raftkv.raft.mistake.Replacement;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ class JudgeTest {
                 .wrongStep()
                 .orElseThrow();
 
+        assertThat(step.hasCause()).isTrue();
         assertThat(step.rule()).contains(wrong.rule());
         assertThat(step.code().getFirst().type() + "." + step.code().getFirst().method())
                 .isEqualTo(wrong.method());
@@ -106,6 +108,26 @@ class JudgeTest {
 
         assertThat(step.code().getFirst().type()).isEqualTo("Follower");
         assertThat(step.difference().getFirst()).contains("becomes pre-candidate");
+    }
+
+    @Test
+    void methodThatLeavesAWrongValueBehindIsNamedAlthoughItRanEarlier() throws IOException {
+        Exercise transfer = Course.named("leadership-transfer");
+        Core core = writtenByAStudent(transfer, Core.ofProject().with(Mistakes.LEASE_AFTER_TRANSFER.changes()));
+        var step = failed(check(transfer, core)).wrongStep().orElseThrow();
+
+        assertThat(step.hasCause()).isTrue();
+        assertThat(step.code().getFirst().method()).isEqualTo("advance");
+    }
+
+    @Test
+    void placeholderInACommentDoesNotHideAFailure() throws IOException {
+        String placeholder =
+                "\n// throw new UnsupportedOperationException(\"write Candidate.onRequestVoteResponse\");\n";
+
+        assertThat(failed(checkCounting(placeholder + "if (true) throw new RuntimeException();"))
+                        .what())
+                .contains("throws RuntimeException at Candidate.java");
     }
 
     @Test
