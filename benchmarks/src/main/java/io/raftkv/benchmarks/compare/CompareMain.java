@@ -3,6 +3,7 @@ package io.raftkv.benchmarks.compare;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.benchmarks.compare.kv.KvCommand;
+import io.raftkv.benchmarks.compare.pace.PaceCommand;
 import io.raftkv.benchmarks.compare.raft.RaftCommand;
 import io.raftkv.benchmarks.compare.watch.WatchCommand;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-        subcommands = {RaftCommand.class, KvCommand.class, WatchCommand.class},
+        subcommands = {PaceCommand.class, RaftCommand.class, KvCommand.class, WatchCommand.class},
         description = "Compares this project with its peers in the same run on the same machine.")
 public final class CompareMain implements Runnable {
 
@@ -32,7 +33,8 @@ public final class CompareMain implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(requireNonNull(spec).commandLine(), "specify what to compare: raft, kv or watch");
+        throw new ParameterException(
+                requireNonNull(spec).commandLine(), "specify what to compare: pace, raft, kv or watch");
     }
 
     static CommandLine commandLine() {

@@ -14,7 +14,7 @@ import java.util.Set;
  * Writes a comparison to files: {@code NAME.md} with the tables, {@code NAME.csv} with all samples, and plots for every
  * kind of load that was measured at several concurrencies.
  *
- * @param name {@code raft}, {@code kv} or {@code watch}
+ * @param name the subcommand, such as {@code raft}
  * @param heading the first lines of the text: what was compared, and where
  * @param ours this project's name among the contenders
  * @param concurrencyTitle the name of the concurrency, such as clients

@@ -23,7 +23,7 @@ import java.util.function.LongConsumer;
  * Watches on the same keys, on up to a hundred streams and distributed over all servers. Responses are counted but not
  * parsed, so that the load generator leaves the processors to the servers.
  */
-final class CountedWatches implements AutoCloseable {
+public final class CountedWatches implements AutoCloseable {
     private static final int MOST_STREAMS = 99;
 
     private static final MethodDescriptor<WatchRequest, Integer> WATCH = WatchGrpc.getWatchMethod().toBuilder(
@@ -40,7 +40,8 @@ final class CountedWatches implements AutoCloseable {
      *
      * @param end the exclusive end of the range, empty for one key
      */
-    CountedWatches(List<String> endpoints, int size, ByteString key, ByteString end) throws InterruptedException {
+    public CountedWatches(List<String> endpoints, int size, ByteString key, ByteString end)
+            throws InterruptedException {
         this.size = size;
         this.channels = endpoints.stream()
                 .<ManagedChannel>map(endpoint -> NettyChannelBuilder.forTarget(endpoint)
@@ -90,7 +91,7 @@ final class CountedWatches implements AutoCloseable {
     }
 
     /** Waits until each watch has received this many events in total. */
-    void awaitEvents(long each) throws InterruptedException {
+    public void awaitEvents(long each) throws InterruptedException {
         await(size * (1 + each));
     }
 

@@ -1,0 +1,96 @@
+package io.raftkv.benchmarks.compare.pace;
+
+import io.raftkv.benchmarks.compare.Case;
+import io.raftkv.benchmarks.compare.ComparisonOptions;
+import io.raftkv.benchmarks.compare.Report;
+import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.benchmarks.compare.kv.ServerKind;
+import io.raftkv.benchmarks.compare.kv.ServerRounds;
+import io.raftkv.benchmarks.compare.kv.Servers;
+import io.raftkv.benchmarks.compare.watch.CountedWatches;
+import io.raftkv.benchmarks.load.ClosedLoop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code benchmarks/bin/compare pace}. */
+@Command(
+        name = "pace",
+        mixinStandardHelpOptions = true,
+        description =
+                "Compares this server with etcd, if that is on the PATH, at 100 and 1,000 writes a second, from the"
+                        + " first second on.")
+public final class PaceCommand implements Callable<Integer> {
+
+    private static final String CONCURRENCY = "clients";
+
+    @Mixin
+    private final ComparisonOptions options = new ComparisonOptions();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var kinds = ServerKind.present();
+        var plan = options.plan(PacePlan.quick(), PacePlan.full(), PacePlan::rounds);
+        warmUpTheGenerator();
+        var rounds = new ServerRounds(kinds, plan.rounds(), CONCURRENCY);
+        var samples = rounds.run(1, turn -> measurePuts(plan, turn));
+        rounds.run(1, turn -> measureMix(plan, turn)).all().forEach(samples::add);
+        String heading = "At the pace of real use: " + ServerKind.describe(kinds) + "; medians of " + plan.rounds()
+                + " rounds. " + Surroundings.describe() + ".";
+        var report = new Report("pace", heading, ServerKind.RAFTKV.title(), CONCURRENCY, PacePlan.targets());
+        System.out.print(report.write(samples, options.directory()));
+        System.err.println("compare: written to " + options.directory());
+        return 0;
+    }
+
+    /** Otherwise the first servers would share the processors with this JVM's compilers. */
+    private static void warmUpTheGenerator() throws IOException, InterruptedException {
+        Servers.prepare(ServerKind.RAFTKV);
+        System.err.println("compare: warming up the load generator");
+        try (var servers = Servers.start(ServerKind.RAFTKV);
+                var requests = new Requests(servers.endpoints());
+                var watches = watchAllKeys(servers)) {
+            watches.awaitEvents(0);
+            Pace.keep(1_000, Duration.ofSeconds(12), requests::likeAnApiServer);
+            Pace.keep(1_000, Duration.ofSeconds(6), requests::put);
+        }
+    }
+
+    private static void measurePuts(PacePlan plan, ServerRounds.Turn turn) throws InterruptedException {
+        try (var requests = new Requests(turn.servers().endpoints())) {
+            measureTwice(plan, turn, PacePlan.FIRST_PUTS, PacePlan.LATER_PUTS, 100, requests::put);
+            turn.measure(PacePlan.MANY_PUTS, () -> Pace.keep(1_000, plan.duration(), requests::put));
+        }
+    }
+
+    private static void measureMix(PacePlan plan, ServerRounds.Turn turn) throws InterruptedException {
+        try (var requests = new Requests(turn.servers().endpoints());
+                var watches = watchAllKeys(turn.servers())) {
+            watches.awaitEvents(0);
+            measureTwice(plan, turn, PacePlan.FIRST_MIX, PacePlan.LATER_MIX, 200, requests::likeAnApiServer);
+        }
+    }
+
+    /** One watch on each server, as three API servers have. */
+    private static CountedWatches watchAllKeys(Servers servers) throws InterruptedException {
+        return new CountedWatches(
+                servers.endpoints(), servers.endpoints().size(), ClosedLoop.key(0), Requests.AFTER_ALL_KEYS);
+    }
+
+    private static void measureTwice(
+            PacePlan plan,
+            ServerRounds.Turn turn,
+            Case first,
+            Case later,
+            int perSecond,
+            Supplier<CompletableFuture<?>> request)
+            throws InterruptedException {
+        turn.measure(first, () -> Pace.keep(perSecond, plan.duration(), request));
+        Pace.keep(perSecond, plan.between(), request);
+        turn.measure(later, () -> Pace.keep(perSecond, plan.duration(), request));
+    }
+}

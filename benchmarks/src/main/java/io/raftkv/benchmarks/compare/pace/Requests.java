@@ -1,0 +1,148 @@
+package io.raftkv.benchmarks.compare.pace;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.benchmarks.load.ClosedLoop;
+import io.raftkv.client.proto.etcdserverpb.Compare;
+import io.raftkv.client.proto.etcdserverpb.KVGrpc;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
+import io.raftkv.client.proto.etcdserverpb.PutRequest;
+import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.client.proto.etcdserverpb.RangeRequest;
+import io.raftkv.client.proto.etcdserverpb.RangeResponse;
+import io.raftkv.client.proto.etcdserverpb.RequestOp;
+import io.raftkv.client.proto.etcdserverpb.TxnRequest;
+import io.raftkv.client.proto.etcdserverpb.TxnResponse;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+
+/** The requests of a load, sent to the servers in turn, with one connection to each. One thread sends them. */
+final class Requests implements AutoCloseable {
+
+    /** As many as the pods of a mid-sized Kubernetes cluster. */
+    static final int KEYS = 1_500;
+
+    /** The end of the range of all keys, which begins with {@code ClosedLoop.key(0)}. */
+    static final ByteString AFTER_ALL_KEYS = ClosedLoop.key(KEYS);
+
+    private static final int PUT_BYTES = 1_000;
+    private static final int OBJECT_BYTES = 2_000;
+    private static final int LIST_LIMIT = 50;
+    private static final int LEASE_SECONDS = 3_600;
+
+    private final List<ManagedChannel> channels;
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final AtomicLongArray modRevisions = new AtomicLongArray(KEYS);
+    private volatile long lease;
+    private int sent;
+
+    Requests(List<String> endpoints) {
+        this.channels = endpoints.stream()
+                .<ManagedChannel>map(endpoint -> NettyChannelBuilder.forTarget(endpoint)
+                        .usePlaintext()
+                        .directExecutor()
+                        .disableRetry()
+                        .build())
+                .toList();
+    }
+
+    /** Puts 1 kB. */
+    CompletableFuture<?> put() {
+        var put = PutRequest.newBuilder()
+                .setKey(ClosedLoop.key(random.nextInt(KEYS)))
+                .setValue(value(PUT_BYTES));
+        return Requests.<PutResponse>call(answer -> KVGrpc.newStub(next()).put(put.build(), answer));
+    }
+
+    /**
+     * One request as a Kubernetes API server sends them. Of 100, 50 are transactions that write 2 kB if the key's
+     * revision is the known one, a tenth of them with a lease. 45 are gets, 4 are lists with a limit, and 1 grants a lease.
+     */
+    CompletableFuture<?> likeAnApiServer() {
+        int key = random.nextInt(KEYS);
+        int choice = random.nextInt(100);
+        var get = RangeRequest.newBuilder().setKey(ClosedLoop.key(key));
+        if (choice < 50) {
+            return update(key, choice < 5 ? lease : 0);
+        } else if (choice < 95) {
+            return range(get);
+        } else if (choice < 99) {
+            return range(get.setRangeEnd(AFTER_ALL_KEYS).setLimit(LIST_LIMIT));
+        }
+        var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
+        return Requests.<LeaseGrantResponse>call(
+                        answer -> LeaseGrpc.newStub(next()).leaseGrant(grant, answer))
+                .thenAccept(granted -> lease = granted.getID());
+    }
+
+    private CompletableFuture<?> update(int number, long withLease) {
+        ByteString key = ClosedLoop.key(number);
+        var txn = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(key)
+                        .setTarget(Compare.CompareTarget.MOD)
+                        .setModRevision(modRevisions.get(number)))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder()
+                                .setKey(key)
+                                .setValue(value(OBJECT_BYTES))
+                                .setLease(withLease)))
+                .addFailure(RequestOp.newBuilder()
+                        .setRequestRange(RangeRequest.newBuilder().setKey(key)))
+                .build();
+        return Requests.<TxnResponse>call(answer -> KVGrpc.newStub(next()).txn(txn, answer))
+                .thenAccept(response -> modRevisions.set(
+                        number,
+                        response.getSucceeded()
+                                ? response.getHeader().getRevision()
+                                : response.getResponses(0)
+                                        .getResponseRange()
+                                        .getKvs(0)
+                                        .getModRevision()));
+    }
+
+    private CompletableFuture<?> range(RangeRequest.Builder request) {
+        return Requests.<RangeResponse>call(answer -> KVGrpc.newStub(next()).range(request.build(), answer));
+    }
+
+    private ManagedChannel next() {
+        return channels.get(sent++ % channels.size());
+    }
+
+    private ByteString value(int size) {
+        var bytes = new byte[size];
+        random.nextBytes(bytes);
+        return ByteString.copyFrom(bytes);
+    }
+
+    private static <T> CompletableFuture<T> call(Consumer<StreamObserver<T>> send) {
+        var answer = new CompletableFuture<T>();
+        send.accept(new StreamObserver<>() {
+            @Override
+            public void onNext(T response) {
+                answer.complete(response);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                answer.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return answer;
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+    }
+}
