@@ -43,6 +43,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final ApplyQueue<R> applyQueue;
     private final SnapshotLoop<R> snapshots;
     private final UnfinishedWrites unfinishedWrites;
+    private final Acceptances acceptances;
     private final ClientRequests<R> requests;
     private final Leadership leadership;
     private final LogCompaction compaction;
@@ -103,6 +104,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
         this.writer = new LogWriter(storage, maxBytesPerForce, environment, raft.self(), this, metrics, onFailure);
         this.unfinishedWrites = new UnfinishedWrites(writer::submit);
+        this.acceptances = new Acceptances(config.raft().heartbeatInterval(), environment.transport()::send);
         this.applier = new Applier<>(
                 stateMachine,
                 appliedIndex,
@@ -354,7 +356,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     private void carryOut(Effects effects, long now) {
         effects.messages().forEach(environment.transport()::send);
-        unfinishedWrites.begin(effects.writes(), effects.messagesWhenDurable());
+        boolean isDiskIdle = effects.writes().isEmpty() && unfinishedWrites.isEmpty();
+        unfinishedWrites.begin(
+                effects.writes(), acceptances.thoseThatWait(effects.messagesWhenDurable(), isDiskIdle, now));
         for (Effects.ReadEntries request : effects.entriesToRead()) {
             writer.submit(new LogWriter.Job.ReadForPeer(request));
         }

@@ -107,6 +107,11 @@ final class UnfinishedWrites {
         return install;
     }
 
+    /** Whether every write is durable, and every message that waited for one has been sent. */
+    boolean isEmpty() {
+        return unfinished.isEmpty();
+    }
+
     /** The last index before all unfinished writes. */
     long lastIndexNotCovered() {
         return lowest.isEmpty() ? Long.MAX_VALUE : lowest.getFirst() - 1;

@@ -1,0 +1,66 @@
+package io.raftkv.raft.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PreVoteResponse;
+import io.raftkv.raft.core.RequestVoteResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AcceptancesTest {
+
+    private static final Duration HEARTBEAT = Duration.ofMillis(100);
+    private static final Message ENTRY_7 = new Accepted(1, 2, 1, 0, 7);
+
+    private final List<Message> sent = new ArrayList<>();
+    private final Acceptances acceptances = new Acceptances(HEARTBEAT, sent::add);
+
+    @Test
+    void answerWaitsUnlessEverythingWrittenIsDurable() {
+        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7), false, 0)).containsExactly(ENTRY_7);
+        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7), false, HEARTBEAT.toNanos()))
+                .containsExactly(ENTRY_7);
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void answerThatRepeatsTheLastOneIsDropped() {
+        acceptances.thoseThatWait(List.of(ENTRY_7), false, 0);
+
+        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7), true, 1_000_000)).isEmpty();
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void newRoundIsConfirmedAtOnce() {
+        Message nextRound = new Accepted(1, 2, 1, 1, 7);
+
+        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7, nextRound), true, 0))
+                .isEmpty();
+        assertThat(sent).containsExactly(ENTRY_7, nextRound);
+    }
+
+    @Test
+    void leaderIsAnsweredTwiceInAHeartbeatIntervalHoweverOftenItAsks() {
+        for (int millis = 0; millis < 1000; millis++) {
+            acceptances.thoseThatWait(List.of(ENTRY_7), true, millis * 1_000_000L);
+        }
+        assertThat(sent).hasSize(20);
+    }
+
+    /** A server whose disk hangs must not promise a vote, even if it has nothing to write. */
+    @Test
+    void votesAndMessagesToTheServerItselfAlwaysPassTheLogWriter() {
+        List<Message> others = List.of(
+                new PreVoteResponse(1, 2, 1, true),
+                new RequestVoteResponse(1, 2, 1, true),
+                new Accepted(1, 1, 1, 0, 7));
+
+        assertThat(acceptances.thoseThatWait(others, true, 0)).isEqualTo(others);
+        assertThat(acceptances.thoseThatWait(others, true, 0)).isEqualTo(others);
+    }
+}
