@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The run that the JVM observes to create its archive for later starts: one of three servers under load, and then a
- * server with TLS. From the load, a JVM 25 or later learns how a busy server uses its methods, so that it compiles
+ * The run that the JVM observes to create its archive for later starts: one of three servers under load, then its
+ * {@link FirstCalls}, and then a server with TLS. From the load, a JVM 25 or later learns how a busy server uses its methods, so that it compiles
  * them sooner and better when the next servers start.
  *
  * <p>The other two servers and the clients run in a {@linkplain RehearsalPartners second process}, because the JVM

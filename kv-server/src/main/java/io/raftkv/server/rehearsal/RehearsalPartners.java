@@ -85,7 +85,7 @@ final class RehearsalPartners {
                 .mapToObj(i -> new KvClient(
                         KvClientConfig.of(urls.get(servers + i % servers).substring("http://".length()))))
                 .toList();
-        System.exit(new RehearsalPartners(load).serve(clients) ? 0 : 1);
+        System.exit(new RehearsalPartners(load).serve(clients) && FirstCalls.make(clients.getFirst()) ? 0 : 1);
     }
 
     /** Returns whether requests were answered. */
