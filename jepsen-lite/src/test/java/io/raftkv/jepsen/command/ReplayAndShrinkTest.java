@@ -27,7 +27,7 @@ class ReplayAndShrinkTest {
                         "run",
                         "--workload=set",
                         "--nemesis=disk-lost-writes+partition-half",
-                        "--seed=8",
+                        "--seed=9",
                         "--report=" + report))
                 .isEqualTo(JepsenLite.VIOLATION);
         assertThat(printed())

@@ -38,7 +38,7 @@ class ShrinkerTest {
 
     @Test
     void writeThatIsAcknowledgedTooEarlyIsOneOperation() {
-        Shrunk shrunk = shrink(TestSpec.of("set", "partition-one+kill", 4), PlantedMistakes.EARLY_ACKNOWLEDGEMENT);
+        Shrunk shrunk = shrink(TestSpec.of("set", "partition-one+kill", 3), PlantedMistakes.EARLY_ACKNOWLEDGEMENT);
 
         assertThat(shrunk.plan().schedule().steps()).hasSizeLessThanOrEqualTo(8);
         assertThat(begun(shrunk)).isEqualTo(1);
