@@ -362,9 +362,7 @@ public final class ReplicatedStore {
             return CompletableFuture.failedFuture(new KvException(KvError.REQUEST_TOO_LARGE));
         }
         if (!quota.admits(SpaceNeeded.by(request))) {
-            return quota.raiseAlarm()
-                    .handle((raised, failure) -> new KvException(KvError.NO_SPACE))
-                    .thenCompose(CompletableFuture::failedFuture);
+            return quota.refuse();
         }
         return node.propose(command.asReadOnlyByteBuffer()).thenCompose(result -> answer(result, responseType, room));
     }

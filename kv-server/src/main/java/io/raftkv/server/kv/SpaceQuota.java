@@ -1,5 +1,7 @@
 package io.raftkv.server.kv;
 
+import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.mvcc.KvException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -58,8 +60,11 @@ public final class SpaceQuota {
         return bytes == 0 || needed == 0 || estimate.addAndGet(needed) < bytes || measure() + needed < bytes;
     }
 
-    CompletableFuture<?> raiseAlarm() {
-        return alarm.get();
+    /** Refuses a request that is not admitted: raises the alarm, and then fails with {@link KvError#NO_SPACE}. */
+    <T> CompletableFuture<T> refuse() {
+        return alarm.get()
+                .handle((raised, failure) -> new KvException(KvError.NO_SPACE))
+                .thenCompose(CompletableFuture::failedFuture);
     }
 
     private long measure() {
