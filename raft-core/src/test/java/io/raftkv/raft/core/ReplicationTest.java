@@ -77,8 +77,10 @@ class ReplicationTest {
         assertThat(cluster.delivered(AppendEntriesResponse.Accepted.class)).isNotEmpty();
         assertThat(leader.log().commitIndex()).isEqualTo(3);
         assertThat(leader.log().termAt(3)).isEqualTo(leader.currentTerm());
+    }
 
-        // The entry of term 1 alone reaches a majority.
+    @Test
+    void entryOfAnEarlierTermIsNotCommittedByCountingItsCopies() { // P 5.4.2, Figure 8
         var raft = leaderOfTerm2WithEntryOfTerm1();
         step(raft, new AppendEntriesResponse.Accepted(1, 1, 2, 0, 1));
         step(raft, new AppendEntriesResponse.Accepted(2, 1, 2, 0, 1));

@@ -103,6 +103,7 @@ public final class CoreExaminer implements Examiner {
     /** Adds what a scenario knows besides the steps. */
     private static void narrate(Event event, Take take) {
         switch (event) {
+            case Event.Cast(var servers) when servers.isEmpty() -> take.beginAnotherRun();
             case Event.Cast(var servers) -> take.note(recording -> recording.servers(servers));
             case Event.Said(var text) -> take.note(recording -> recording.said(text));
             case Event.Ended ended -> take.stopped(ended.server(), ended.how());

@@ -19,6 +19,7 @@ import java.io.PrintStream;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +43,7 @@ final class Take implements Examiner.Film {
     private final List<Step> lead;
     private final List<Step> steps = new ArrayList<>();
     private final List<Shot> shots = new ArrayList<>();
+    private final Set<Long> running = new HashSet<>();
     private final Set<Line> allLines = new LinkedHashSet<>();
     private Set<Line> lines = new LinkedHashSet<>();
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -86,7 +88,14 @@ final class Take implements Examiner.Film {
         shots.add(new Shot(-1, false, write));
     }
 
+    /** The servers so far play no further part. */
+    void beginAnotherRun() {
+        running.clear();
+        note(recording -> recording.servers(List.of()));
+    }
+
     void stopped(long server, String how) {
+        running.remove(server);
         long time = shownTime();
         tell(server, how, recording -> recording.stopped(time, server, how));
     }
@@ -103,6 +112,10 @@ final class Take implements Examiner.Film {
     }
 
     void started(Raft raft) {
+        if (running.contains(raft.self())) {
+            beginAnotherRun(); // a test has made another cluster
+        }
+        running.add(raft.self());
         electionTimeout = raft.config().electionTimeout().toNanos();
         var start = StepObserver.Start.of(raft, shownTime());
         add(
