@@ -27,7 +27,7 @@ public final class Camera {
         }
     }
 
-    /** A hundred times what the longest step of the project's core needs. Lines are counted, because time varies. */
+    /** A step that runs more lines counts as endless. Lines are counted, because time varies between machines. */
     private static final int MAX_LINES = 1_000_000;
 
     private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
