@@ -229,6 +229,23 @@ jobs:
       # Other people's projects that depend on the libraries, with a new local Maven repository.
       - run: .ci/consumers/run
 
+  http2:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # The public suites for HTTP/2 and gRPC. The runner has Go.
+      - run: .ci/http2/run
+      # The other implementation keeps working.
+      - run: >
+          mvn -B -ntp test -pl kv-server -am -Draftkv.http2=grpc-netty -Dsurefire.failIfNoSpecifiedTests=false
+          -Dtest='io.raftkv.raft.transport.*Test,io.raftkv.server.api.*Test'
+
   ratios:
     runs-on: ubuntu-latest
     timeout-minutes: 60

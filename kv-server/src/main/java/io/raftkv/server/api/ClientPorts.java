@@ -11,6 +11,9 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
+import io.raftkv.raft.http2.ConnectionSettings;
+import io.raftkv.raft.http2.GrpcServer;
+import io.raftkv.raft.http2.Http2;
 import io.raftkv.server.api.json.JsonConnection;
 import io.raftkv.server.api.json.JsonMethods;
 import io.raftkv.server.config.ClientConnections;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +53,9 @@ public final class ClientPorts implements AutoCloseable {
      * encoding.
      */
     public static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
+
+    /** How much a call may send before its service reads it; gRPC's default. */
+    private static final int WINDOW_BYTES = 1 << 20;
 
     /**
      * How long calls in progress may take to finish when the server stops. Only calls that wait for a majority take
@@ -170,27 +177,40 @@ public final class ClientPorts implements AutoCloseable {
         Supplier<List<ChannelHandler>> jsonHandlers = connections.json() == ClientConnections.Json.SERVED
                 ? () -> JsonConnection.handlers(json, maxMessageBytes)
                 : List::of;
-        var builder = NettyServerBuilder.forAddress(address)
-                .channelType(loops.channelType())
-                .bossEventLoopGroup(loops.acceptors())
-                .workerEventLoopGroup(loops.workers())
-                .directExecutor()
-                .protocolNegotiator(new ProtocolSwitch(pages, limit, jsonHandlers, tlsOf(url)))
-                .maxInboundMessageSize(maxMessageBytes)
-                .maxConcurrentCallsPerConnection(connections.maxStreams())
-                .permitKeepAliveTime(connections.minPingInterval().toNanos(), TimeUnit.NANOSECONDS)
-                .permitKeepAliveWithoutCalls(true)
-                .addService(health.getHealthService())
-                .addService(ProtoReflectionServiceV1.newInstance())
-                .addStreamTracerFactory(callLimit.largeRequests())
-                .fallbackHandlerRegistry(new UnimplementedServices())
-                .intercept(calls);
-        if (connections.pingInterval().isPositive()) {
-            builder.keepAliveTime(connections.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
-                    .keepAliveTimeout(connections.pingTimeout().toNanos(), TimeUnit.NANOSECONDS);
-        }
-        services.forEach(service -> builder.addService(RequestReader.of(service)));
-        var server = builder.build();
+        var protocols = new ProtocolSwitch(pages, limit, jsonHandlers, tlsOf(url));
+        var settings = new ConnectionSettings(
+                maxMessageBytes,
+                WINDOW_BYTES,
+                connections.maxStreams(),
+                connections.minPingInterval(),
+                connections.pingInterval(),
+                connections.pingTimeout());
+        var served = Stream.concat(
+                        Stream.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance())
+                                .map(BindableService::bindService),
+                        services.stream().map(RequestReader::of))
+                .map(service -> ServerInterceptors.intercept(service, calls))
+                .toList();
+        var server = Http2.chosen() == Http2.LEAN
+                ? new GrpcServer(
+                        new ServerBootstrap()
+                                .group(loops.acceptors(), loops.workers())
+                                .channel(loops.channelType())
+                                .localAddress(address),
+                        settings,
+                        served,
+                        new UnimplementedServices(),
+                        callLimit.largeRequests(),
+                        protocols::addTo)
+                : settings.applyTo(NettyServerBuilder.forAddress(address))
+                        .channelType(loops.channelType())
+                        .bossEventLoopGroup(loops.acceptors())
+                        .workerEventLoopGroup(loops.workers())
+                        .protocolNegotiator(protocols)
+                        .addServices(served)
+                        .addStreamTracerFactory(callLimit.largeRequests())
+                        .fallbackHandlerRegistry(new UnimplementedServices())
+                        .build();
         CallRights.requireFor(server.getServices());
         try {
             servers.add(server.start());

@@ -8,7 +8,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends the answer to a ping together with the next response on the same connection. Clients in Go send a ping after almost
+ * Makes grpc-netty send the answer to a ping together with the next response on the same connection. Clients in Go send a ping after almost
  * every response, to measure the connection. A packet for each answer would cost processor time on both sides.
  */
 final class PingAnswers extends ChannelOutboundHandlerAdapter {

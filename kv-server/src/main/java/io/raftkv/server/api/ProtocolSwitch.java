@@ -7,6 +7,7 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -18,6 +19,8 @@ import io.raftkv.server.observe.HttpConnection;
 import io.raftkv.server.observe.HttpEndpoints;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +28,16 @@ import org.jspecify.annotations.Nullable;
  * Serves both gRPC and HTTP/1.1 on one port, with or without TLS, as etcd does. A connection that begins with the HTTP/2
  * preface is passed to gRPC, any other to {@link JsonConnection} and the pages of {@link HttpEndpoints}.
  *
- * <p>This handler takes the place of gRPC's TLS negotiation, an extension point that grpc-netty provides in its {@code
- * Internal...} classes. It removes itself from the pipeline after the first packet, so it causes no further cost. A
- * separate listener in front of gRPC would have to copy every byte of every connection.
+ * <p>Its handler removes itself from the pipeline after the first packet, so it causes no further cost. For grpc-netty it
+ * takes the place of the TLS negotiation, an extension point in its {@code Internal...} classes.
  */
 final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotiator {
 
     /** The first bytes of every HTTP/2 connection (RFC 9113, 3.4). HTTP/1.1 has no method PRI. */
     private static final byte[] HTTP_2_PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
+
+    /** How long a new connection may stay silent; as long as gRPC allows. */
+    private static final long SILENCE_SECONDS = 120;
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
     private final HttpEndpoints endpoints;
@@ -58,6 +63,16 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
         this.tls = tls;
     }
 
+    /** Sets up a connection of a {@link io.raftkv.raft.http2.GrpcServer}. */
+    void addTo(Channel connection, ChannelHandler http2) {
+        connection.pipeline().addLast(new FirstBytes() {
+            @Override
+            void addGrpcAfter(ChannelHandlerContext context) {
+                context.pipeline().addAfter(context.name(), null, http2);
+            }
+        });
+    }
+
     @Override
     public AsciiString scheme() {
         return grpc.scheme();
@@ -65,7 +80,7 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpcHandler) {
-        return new FirstBytes(grpcHandler);
+        return new Negotiation(grpcHandler);
     }
 
     @Override
@@ -77,22 +92,63 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
      * Keeps the first bytes of a connection until they show which protocol it uses, then replaces itself with that
      * protocol's handlers.
      */
-    private final class FirstBytes extends ByteToMessageDecoder {
+    private abstract class FirstBytes extends ByteToMessageDecoder {
 
-        private final GrpcHttp2ConnectionHandler grpcHandler;
-        private ProtocolNegotiationEvent startOfNegotiation = InternalProtocolNegotiationEvent.getDefault();
+        private @Nullable Future<?> timeout;
 
-        FirstBytes(GrpcHttp2ConnectionHandler grpcHandler) {
-            this.grpcHandler = grpcHandler;
-        }
+        abstract void addGrpcAfter(ChannelHandlerContext context);
 
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             if (!limit.accepts(context.channel())) {
                 var unused = context.close();
-            } else if (tls != null) {
+                return;
+            }
+            if (tls != null) {
                 tls.addBefore(context);
             }
+            timeout = context.executor().schedule(() -> context.close(), SILENCE_SECONDS, TimeUnit.SECONDS);
+        }
+
+        @Override
+        protected void handlerRemoved0(ChannelHandlerContext context) {
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
+        }
+
+        /** Netty passes all bytes read so far to the next handler when this one is removed. */
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            int length = Math.min(in.readableBytes(), HTTP_2_PREFACE.length);
+            for (int i = 0; i < length; i++) {
+                if (in.getByte(in.readerIndex() + i) != HTTP_2_PREFACE[i]) {
+                    HttpConnection.addAfter(context, endpoints, json.get());
+                    context.pipeline().remove(this);
+                    return;
+                }
+            }
+            if (length == HTTP_2_PREFACE.length) {
+                addGrpcAfter(context);
+                context.pipeline().remove(this);
+            }
+        }
+
+        /** The connection was reset, or its TLS handshake failed, which {@link SecuredChannels} logs. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var unused = context.close();
+        }
+    }
+
+    /** The first bytes of a connection of grpc-netty. */
+    private final class Negotiation extends FirstBytes {
+
+        private final GrpcHttp2ConnectionHandler grpcHandler;
+        private ProtocolNegotiationEvent startOfNegotiation = InternalProtocolNegotiationEvent.getDefault();
+
+        Negotiation(GrpcHttp2ConnectionHandler grpcHandler) {
+            this.grpcHandler = grpcHandler;
         }
 
         /**
@@ -115,23 +171,11 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
             }
         }
 
-        /** Netty passes all bytes read so far to the next handler when this one is removed. */
         @Override
-        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            int length = Math.min(in.readableBytes(), HTTP_2_PREFACE.length);
-            for (int i = 0; i < length; i++) {
-                if (in.getByte(in.readerIndex() + i) != HTTP_2_PREFACE[i]) {
-                    HttpConnection.addAfter(context, endpoints, json.get());
-                    context.pipeline().remove(this);
-                    return;
-                }
-            }
-            if (length == HTTP_2_PREFACE.length) {
-                context.pipeline().addAfter(context.name(), null, grpc.newHandler(grpcHandler));
-                context.pipeline().addAfter(context.name(), null, new PingAnswers());
-                context.fireUserEventTriggered(startOfNegotiation);
-                context.pipeline().remove(this);
-            }
+        void addGrpcAfter(ChannelHandlerContext context) {
+            context.pipeline().addAfter(context.name(), null, grpc.newHandler(grpcHandler));
+            context.pipeline().addAfter(context.name(), null, new PingAnswers());
+            context.fireUserEventTriggered(startOfNegotiation);
         }
     }
 }

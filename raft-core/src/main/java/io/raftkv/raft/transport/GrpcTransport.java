@@ -6,7 +6,10 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.bootstrap.ServerBootstrap;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.http2.GrpcServer;
+import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
@@ -27,12 +30,6 @@ import org.jspecify.annotations.Nullable;
  * for sending, and {@link MessageDecoder} for received payloads.
  */
 public final class GrpcTransport implements Transport {
-
-    /**
-     * Bytes that a peer may send before this server has read them. The window holds several full AppendEntries, so the
-     * sender does not wait for window updates.
-     */
-    private static final int FLOW_CONTROL_WINDOW = 4 << 20;
 
     private static final long STOP_MILLIS = 300;
 
@@ -59,11 +56,13 @@ public final class GrpcTransport implements Transport {
     GrpcTransport(GrpcTransportConfig config, MeterRegistry registry, HostLookup hosts) {
         this.config = config;
         var tls = TlsContexts.of(config.security());
+        var http2 = Http2.chosen();
         loops = EventLoops.create("raft-transport-" + hex(config.self()));
         context = new TransportContext(
                 config,
                 registry,
                 loops,
+                http2,
                 tls,
                 hosts,
                 new LogLimiter(System::nanoTime),
@@ -163,30 +162,14 @@ public final class GrpcTransport implements Transport {
     }
 
     private void listen(InetSocketAddress address, IncomingStreams incoming) {
-        var builder = NettyServerBuilder.forAddress(address)
-                .bossEventLoopGroup(loops.group())
-                .workerEventLoopGroup(loops.group())
-                .directExecutor()
-                .flowControlWindow(FLOW_CONTROL_WINDOW)
-                .maxInboundMessageSize(config.maxMessageBytes())
-                .keepAliveTime(KeepAlive.IDLE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KeepAlive.TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                // Peers send pings this often, which gRPC would otherwise treat as an attack.
-                .permitKeepAliveTime(KeepAlive.IDLE_SECONDS / 2, TimeUnit.SECONDS)
-                .permitKeepAliveWithoutCalls(true)
-                .addStreamTracerFactory(StreamEnd.factory())
-                .addService(ServerServiceDefinition.builder(RaftTransportGrpc.SERVICE_NAME)
-                        .addMethod(SendMethod.RECEIVER, incoming)
-                        .build());
-        config.services().forEach(builder::addService);
-        var tls = context.tls();
-        if (tls == null) {
-            builder.channelType(loops.serverChannelType());
-        } else {
-            builder.sslContext(tls.server())
-                    .channelFactory(() -> loops.newServerChannel(new TlsWatch(incoming::refusedTls)));
-        }
-        var server = builder.build();
+        var services = new ArrayList<ServerServiceDefinition>();
+        services.add(ServerServiceDefinition.builder(RaftTransportGrpc.SERVICE_NAME)
+                .addMethod(SendMethod.RECEIVER, incoming)
+                .build());
+        config.services().forEach(service -> services.add(service.bindService()));
+        var server = context.http2() == Http2.LEAN
+                ? leanServer(address, services, incoming)
+                : grpcServer(address, services, incoming);
         try {
             server.start();
         } catch (IOException e) {
@@ -194,6 +177,42 @@ public final class GrpcTransport implements Transport {
             throw new ListenException(address, e);
         }
         servers.add(server);
+    }
+
+    private Server leanServer(
+            InetSocketAddress address, List<ServerServiceDefinition> services, IncomingStreams incoming) {
+        var sockets = new ServerBootstrap()
+                .group(loops.group())
+                .channel(loops.serverChannelType())
+                .localAddress(address);
+        var tls = context.tls();
+        return new GrpcServer(
+                sockets, context.connectionSettings(), services, null, StreamEnd.factory(), (channel, http2) -> {
+                    if (tls != null) {
+                        channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));
+                        new TlsWatch(incoming::refusedTls).watch(channel);
+                    }
+                    channel.pipeline().addLast(http2);
+                });
+    }
+
+    private Server grpcServer(
+            InetSocketAddress address, List<ServerServiceDefinition> services, IncomingStreams incoming) {
+        var builder = context.connectionSettings()
+                .applyTo(NettyServerBuilder.forAddress(address))
+                .bossEventLoopGroup(loops.group())
+                .workerEventLoopGroup(loops.group())
+                .flowControlWindow(context.connectionSettings().windowBytes())
+                .addStreamTracerFactory(StreamEnd.factory())
+                .addServices(services);
+        var tls = context.tls();
+        if (tls == null) {
+            builder.channelType(loops.serverChannelType());
+        } else {
+            builder.sslContext(tls.server())
+                    .channelFactory(() -> loops.newServerChannel(new TlsWatch(incoming::refusedTls)));
+        }
+        return builder.build();
     }
 
     private static void awaitTermination(Server server) {

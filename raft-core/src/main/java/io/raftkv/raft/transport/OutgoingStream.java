@@ -6,11 +6,17 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.raftkv.raft.http2.Http2;
+import io.raftkv.raft.http2.SingleCall;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to connect to a peer and, if the peer accepts it, the stream that carries messages to the peer. It is one
@@ -30,7 +36,10 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     private static final int READY_BYTES = 1 << 20;
 
     private final PeerLink<?> owner;
-    private final ManagedChannel channel;
+
+    /** The connection, if grpc-netty provides it; a {@link SingleCall} has its own. */
+    private final @Nullable ManagedChannel channel;
+
     private final ClientCall<RaftProto.Envelope, RaftProto.Welcome> call;
     private boolean welcomed;
     private boolean ended;
@@ -44,7 +53,45 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     OutgoingStream(
             InetSocketAddress address, String server, EventLoop loop, TransportContext context, PeerLink<?> owner) {
         this.owner = owner;
-        channel = PeerChannels.secured(NettyChannelBuilder.forAddress(address), context.tls())
+        if (context.http2() == Http2.LEAN) {
+            channel = null;
+            call = leanCall(address, server, loop, context);
+        } else {
+            channel = grpcChannel(address, server, loop, context);
+            call = channel.newCall(SendMethod.SENDER, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES));
+        }
+        var unused = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static ClientCall<RaftProto.Envelope, RaftProto.Welcome> leanCall(
+            InetSocketAddress address, String server, EventLoop loop, TransportContext context) {
+        var settings = context.connectionSettings();
+        var socket = new Bootstrap()
+                .group(loop)
+                .channel(context.loops().channelType())
+                .remoteAddress(address)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
+        if (Epoll.isAvailable()) {
+            socket.option(EpollChannelOption.TCP_USER_TIMEOUT, (int)
+                    settings.pingTimeout().toMillis());
+        }
+        var tls = context.tls();
+        return new SingleCall<>(
+                socket,
+                settings,
+                tls == null
+                        ? null
+                        : opened -> tls.newClientHandler(
+                                opened, Addresses.parse(server).getFirst()),
+                server,
+                SendMethod.SENDER,
+                READY_BYTES);
+    }
+
+    private static ManagedChannel grpcChannel(
+            InetSocketAddress address, String server, EventLoop loop, TransportContext context) {
+        var settings = context.connectionSettings();
+        return PeerChannels.secured(NettyChannelBuilder.forAddress(address), context.tls())
                 .overrideAuthority(server)
                 .eventLoopGroup(loop)
                 .channelType(context.loops().channelType(), InetSocketAddress.class)
@@ -52,12 +99,10 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
                 .offloadExecutor(loop)
                 .disableRetry()
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-                .keepAliveTime(KeepAlive.IDLE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KeepAlive.TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .maxInboundMessageSize(context.config().maxMessageBytes())
+                .keepAliveTime(settings.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(settings.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                .maxInboundMessageSize(settings.maxMessageBytes())
                 .build();
-        call = channel.newCall(SendMethod.SENDER, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES));
-        var unused = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Connects and sends the Hello. */
@@ -81,7 +126,9 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     void close() {
         ended = true;
         call.cancel("closed by the sender", null);
-        channel.shutdownNow();
+        if (channel != null) {
+            channel.shutdownNow();
+        }
     }
 
     @Override

@@ -9,8 +9,8 @@ import java.nio.channels.ClosedChannelException;
 import java.util.function.BiConsumer;
 
 /**
- * Reports accepted connections whose TLS handshake failed, because gRPC closes them silently. It is a handler of the
- * listening socket, which passes on accepted connections.
+ * Reports accepted connections whose TLS handshake failed, because they are closed silently. For grpc-netty it is a
+ * handler of the listening socket, which passes on accepted connections.
  */
 final class TlsWatch extends ChannelInboundHandlerAdapter {
 
@@ -29,29 +29,28 @@ final class TlsWatch extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(accepted);
     }
 
+    /** Watches a connection that has its TLS handler. */
+    void watch(Channel channel) {
+        var handler = channel.pipeline().get(SslHandler.class);
+        if (handler != null) {
+            var remote = channel.remoteAddress();
+            handler.handshakeFuture().addListener(handshake -> {
+                // A client that disconnects without sending anything may only be checking whether the port is open.
+                if (!handshake.isSuccess() && !(handshake.cause() instanceof ClosedChannelException)) {
+                    onFailure.accept(remote, Addresses.reason(handshake.cause()));
+                }
+            });
+        }
+    }
+
     private final class Connection extends ChannelInboundHandlerAdapter {
 
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
-            // gRPC adds its TLS handler on this event.
+            // grpc-netty adds its TLS handler on this event.
             ctx.fireChannelActive();
-            var handler = ctx.pipeline().get(SslHandler.class);
-            if (handler != null) {
-                var remote = ctx.channel().remoteAddress();
-                handler.handshakeFuture().addListener(handshake -> {
-                    if (!handshake.isSuccess()) {
-                        failed(remote, handshake.cause());
-                    }
-                });
-            }
+            watch(ctx.channel());
             ctx.pipeline().remove(this);
-        }
-
-        private void failed(SocketAddress remote, Throwable cause) {
-            // A client that disconnects without sending anything may only be checking whether the port is open.
-            if (!(cause instanceof ClosedChannelException)) {
-                onFailure.accept(remote, Addresses.reason(cause));
-            }
         }
     }
 }

@@ -3,6 +3,9 @@ package io.raftkv.raft.transport;
 import static java.util.Objects.requireNonNull;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.raft.http2.ConnectionSettings;
+import io.raftkv.raft.http2.Http2;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param config the transport's configuration
  * @param registry receives the meters
  * @param loops the threads that do all work
+ * @param http2 carries the streams
  * @param tls the TLS contexts, null if connections are not secured
  * @param hosts looks up the addresses of peers
  * @param logLimiter decides whether a problem is logged
@@ -21,10 +25,36 @@ record TransportContext(
         GrpcTransportConfig config,
         MeterRegistry registry,
         EventLoops loops,
+        Http2 http2,
         @Nullable TlsContexts tls,
         HostLookup hosts,
         LogLimiter logLimiter,
         AtomicReference<Transport.Introductions> introductions) {
+
+    /**
+     * Bytes that a peer may send before this server has read them. The window holds several full AppendEntries, so the
+     * sender does not wait for window updates.
+     */
+    private static final int WINDOW_BYTES = 4 << 20;
+
+    /**
+     * A leader's heartbeats cause regular traffic, and with epoll the kernel closes a connection whose data is not
+     * acknowledged within {@link #PING_TIMEOUT}. Pings detect the other dead connections.
+     */
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The settings of both ends of a connection between peers. */
+    ConnectionSettings connectionSettings() {
+        return new ConnectionSettings(
+                config.maxMessageBytes(),
+                WINDOW_BYTES,
+                Integer.MAX_VALUE,
+                PING_INTERVAL.dividedBy(2),
+                PING_INTERVAL,
+                PING_TIMEOUT);
+    }
 
     /** The introductions that were set at the start; before that, ones that accept every peer. */
     Transport.Introductions currentIntroductions() {

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.TestServers.Server;
 import io.raftkv.raft.transport.proto.RaftProto;
@@ -56,6 +57,7 @@ class ChangingPeersTest {
                 servers.config(1),
                 new SimpleMeterRegistry(),
                 EventLoops.create("closing"),
+                Http2.chosen(),
                 null,
                 HostLookup.SYSTEM,
                 new LogLimiter(System::nanoTime),

@@ -1,0 +1,84 @@
+package io.raftkv.raft.http2;
+
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Answers a client's pings, and ends its connection if it sends too many. Belongs to the connection's event loop.
+ *
+ * <p>Clients in Go measure the bandwidth with a ping after each response, unless their last ping is still unanswered. That
+ * would cost both sides a packet and a wake-up for each request. So these pings are answered only after a while, or when
+ * so much is sent that the measurement matters.
+ */
+final class ClientPings {
+
+    static final long GO_BANDWIDTH_PING = 0x02041010090e0707L;
+    static final long HOLD_MILLIS = 1_000;
+    static final int HOLD_BYTES = 16 << 10;
+
+    /** How many pings may come too early, as in all implementations of gRPC. */
+    private static final int MAX_EARLY = 2;
+
+    private final Connection connection;
+    private final long minInterval;
+
+    private long lastPingAt;
+    private boolean hasSentSincePing = true;
+    private int early;
+
+    private boolean isHolding;
+    private boolean isTimerSet;
+    private int bytesWhileHolding;
+
+    ClientPings(Connection connection) {
+        this.connection = connection;
+        this.minInterval = TimeUnit.NANOSECONDS.convert(connection.settings().minPingInterval());
+    }
+
+    void onPing(long payload) throws Http2Exception {
+        long now = connection.now();
+        if (hasSentSincePing || now - lastPingAt >= minInterval) {
+            lastPingAt = now;
+        } else if (++early > MAX_EARLY) {
+            // Clients recognize this text, and then double their interval.
+            throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "too_many_pings");
+        }
+        hasSentSincePing = false;
+        if (payload != GO_BANDWIDTH_PING || isHolding) {
+            connection.answers().answerPing(payload);
+            return;
+        }
+        isHolding = true;
+        bytesWhileHolding = 0;
+        if (!isTimerSet) {
+            isTimerSet = true;
+            var unused = connection.context().executor().schedule(this::onTimer, HOLD_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** The server has sent headers, or so many bytes of data. */
+    void onSent(int dataBytes) {
+        hasSentSincePing = true;
+        early = 0;
+        if (isHolding) {
+            bytesWhileHolding += dataBytes;
+            if (bytesWhileHolding >= HOLD_BYTES) {
+                release();
+            }
+        }
+    }
+
+    private void onTimer() {
+        isTimerSet = false;
+        if (isHolding) {
+            release();
+            connection.flush();
+        }
+    }
+
+    private void release() {
+        isHolding = false;
+        connection.frames().answerPing(GO_BANDWIDTH_PING);
+    }
+}

@@ -1,0 +1,243 @@
+package io.raftkv.raft.http2;
+
+import static io.netty.handler.codec.http2.Http2Exception.connectionError;
+import static io.netty.handler.codec.http2.Http2Exception.streamError;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AsciiString;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The server's side of a connection. It turns requests into calls, and closes connections that abuse it. */
+final class ServerConnection extends Connection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
+
+    /** A client that opens and resets streams makes a server work without ever reaching the limit of open calls. */
+    static final int MAX_RESETS = 20_000;
+
+    static final long RESET_PERIOD_NANOS = 10_000_000_000L;
+
+    /** Requests that are not gRPC get only a refusal, so no client needs many of them at a time. */
+    static final int MAX_OTHER_REQUESTS = 100;
+
+    static final long INTRODUCTION_SECONDS = 120;
+
+    /** The answer to this ping shows that the client has seen the first GOAWAY. */
+    private static final long LAST_PING = 0x6c617374L;
+
+    private static final long LAST_PING_MILLIS = 1_000;
+
+    private final Services services;
+    private final ClientPings pings = new ClientPings(this);
+
+    private Attributes attributes = Attributes.EMPTY;
+    private @Nullable Future<?> introductionTimer;
+    private boolean hasPreface;
+    private int lastStream;
+    private int otherRequests;
+    private int resets;
+    private long resetsSince;
+    private boolean isDraining;
+
+    /** The last stream that is served, once the client has been told. */
+    private int lastServed = Integer.MAX_VALUE;
+
+    ServerConnection(ConnectionSettings settings, Services services) {
+        super(settings);
+        this.services = services;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        super.handlerAdded(context);
+        introductionTimer = context.executor()
+                .schedule(
+                        () -> {
+                            if (!hasPeerSettings()) {
+                                close(Status.UNAVAILABLE.withDescription("the client has not introduced itself"));
+                            }
+                        },
+                        INTRODUCTION_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    @Override
+    boolean skipPreface(ByteBuf in) throws Http2Exception {
+        if (hasPreface) {
+            return true;
+        }
+        var preface = Http2CodecUtil.connectionPrefaceBuf();
+        int length = Math.min(in.readableBytes(), preface.readableBytes());
+        if (!ByteBufUtil.equals(in, in.readerIndex(), preface, preface.readerIndex(), length)) {
+            throw connectionError(Http2Error.PROTOCOL_ERROR, "this port speaks HTTP/2");
+        }
+        hasPreface = length == preface.readableBytes();
+        if (hasPreface) {
+            in.skipBytes(length);
+            attributes = describe(context());
+            boolean isLimited = settings().maxStreams() < Integer.MAX_VALUE;
+            introduce(
+                    isLimited
+                            ? new Http2Settings()
+                                    .maxConcurrentStreams(settings().maxStreams())
+                            : new Http2Settings());
+        }
+        return hasPreface;
+    }
+
+    private static Attributes describe(ChannelHandlerContext context) {
+        var tls = context.pipeline().get(SslHandler.class);
+        var attributes = Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, context.channel().remoteAddress())
+                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, context.channel().localAddress());
+        if (tls != null) {
+            attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+        }
+        return attributes.build();
+    }
+
+    /** The addresses of the connection, and its TLS session. */
+    Attributes attributes() {
+        return attributes;
+    }
+
+    @Override
+    int lastStream() {
+        return lastStream;
+    }
+
+    @Override
+    void onNewStream(int id, Http2Headers headers, boolean isLast) throws Http2Exception {
+        if (id % 2 == 0 || id <= lastStream) {
+            throw connectionError(Http2Error.PROTOCOL_ERROR, "stream %d cannot follow stream %d", id, lastStream);
+        }
+        lastStream = id;
+        owe();
+        if (id > lastServed || openStreams() >= settings().maxStreams()) {
+            throw streamError(id, Http2Error.REFUSED_STREAM, "no further stream is accepted");
+        }
+        var path = headers.path();
+        if (headers.method() == null || headers.scheme() == null || path == null || path.isEmpty()) {
+            throw streamError(id, Http2Error.PROTOCOL_ERROR, "a request needs a method, a scheme and a path");
+        }
+        var stream = isGrpc(headers) ? ServedCall.start(id, this, headers, services) : openOther(id, headers);
+        if (isLast && !stream.hasEnded()) {
+            stream.receive(Unpooled.EMPTY_BUFFER, 0, true);
+        }
+    }
+
+    private static boolean isGrpc(Http2Headers headers) {
+        var type = headers.get("content-type");
+        int length = HeaderBlocks.CONTENT_TYPE.length();
+        return type != null
+                && AsciiString.regionMatches(type, true, 0, HeaderBlocks.CONTENT_TYPE, 0, length)
+                && (type.length() == length || type.charAt(length) == '+' || type.charAt(length) == ';')
+                && AsciiString.contentEquals("POST", headers.method());
+    }
+
+    private Stream openOther(int id, Http2Headers headers) throws Http2Exception {
+        if (otherRequests >= MAX_OTHER_REQUESTS) {
+            throw streamError(id, Http2Error.REFUSED_STREAM, "too many requests that are not gRPC");
+        }
+        var request = new OtherRequest(id, this, headers, () -> otherRequests--);
+        otherRequests++;
+        open(request);
+        return request;
+    }
+
+    @Override
+    void noteSent(int dataBytes) {
+        super.noteSent(dataBytes);
+        pings.onSent(dataBytes);
+    }
+
+    @Override
+    void onPing(long payload) throws Http2Exception {
+        pings.onPing(payload);
+    }
+
+    @Override
+    void onPingAnswer(long payload) {
+        if (isDraining && payload == LAST_PING) {
+            nameLastStream();
+        }
+    }
+
+    @Override
+    void onGoAway(int last, Status reason) {
+        // A server opens no streams, and the client closes the connection itself.
+    }
+
+    @Override
+    void onReset(int stream) throws Http2Exception {
+        if (stream % 2 == 1) {
+            lastStream = Math.max(lastStream, stream); // its headers may have been the mistake
+        }
+        long now = now();
+        if (resets == 0 || now - resetsSince > RESET_PERIOD_NANOS) {
+            resetsSince = now;
+            resets = 0;
+        }
+        if (++resets > MAX_RESETS) {
+            throw connectionError(Http2Error.ENHANCE_YOUR_CALM, "too many streams were reset");
+        }
+    }
+
+    /**
+     * Finishes the open calls and then closes the connection. Calls that the client has sent before it hears of this are
+     * still served (RFC 9113, 6.8).
+     */
+    void drain() {
+        if (!hasPreface) {
+            close(Status.UNAVAILABLE);
+        } else if (!isDraining) {
+            isDraining = true;
+            frames().goAway(Integer.MAX_VALUE, Http2Error.NO_ERROR, "the server stops");
+            frames().ping(LAST_PING);
+            flush();
+            var unused = context().executor().schedule(this::nameLastStream, LAST_PING_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void nameLastStream() {
+        if (!isFinished()) {
+            lastServed = Math.min(lastStream, Integer.MAX_VALUE - 1);
+            frames().goAway(lastServed, Http2Error.NO_ERROR, "the server stops");
+            flush();
+        }
+    }
+
+    @Override
+    boolean isFinished() {
+        return lastServed < Integer.MAX_VALUE;
+    }
+
+    @Override
+    void onClosed(Status reason) {
+        if (introductionTimer != null) {
+            introductionTimer.cancel(false);
+        }
+        if (reason.getCode() == Status.Code.INTERNAL) {
+            LOG.error(
+                    "closed a connection after an internal error; this is a bug, please report it remote={}",
+                    context().channel().remoteAddress(),
+                    reason.getCause());
+        }
+    }
+}
