@@ -9,15 +9,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spares a follower work for the answers that acknowledge no new entries. The core answers every AppendEntries, and lets
+ * Decides which answers of a follower must wait for its disk. The core answers every AppendEntries, and lets
  * each answer wait for the disk.
  *
  * <ul>
  *   <li>The answer to a new commit index only repeats the answer to the entries. It is dropped, as a network may drop any
  *       message. Heartbeats come less often, so they are still answered.
- *   <li>If the disk has nothing to do, an answer is sent without waking the log writer. If the disk hangs in a write, all
- *       answers wait, so the leader still notices that (D 6.2).
+ *   <li>If the disk has nothing to do, an answer is sent without waking the log writer.
+ *   <li>If the disk is busy, a new round is confirmed ahead of the entries, by an answer that acknowledges none. Reads need
+ *       to know only that the leader still leads (D 6.4).
  * </ul>
+ *
+ * <p>If the disk has finished nothing for half a heartbeat interval, all answers wait for it. So the leader still notices a
+ * disk that hangs (D 6.2).
  */
 final class Acceptances {
 
@@ -27,9 +31,17 @@ final class Acceptances {
     private @Nullable Accepted last;
     private long lastAt;
 
+    /** When the disk last finished a write, or had none. */
+    private long diskHeardAt;
+
     Acceptances(Duration heartbeatInterval, Consumer<Message> network) {
         this.quietNanos = heartbeatInterval.toNanos() / 2;
         this.network = network;
+    }
+
+    /** The disk has finished a write, or has none. */
+    void hearDisk(long now) {
+        diskHeardAt = now;
     }
 
     /**
@@ -46,15 +58,23 @@ final class Acceptances {
             if (!(message instanceof Accepted answer) || answer.to() == answer.from()) {
                 waiting.add(message);
             } else if (!answer.equals(last) || now - lastAt >= quietNanos) {
-                last = answer;
-                lastAt = now;
                 if (isDiskIdle) {
                     network.accept(answer);
                 } else {
+                    confirmRound(answer, now);
                     waiting.add(answer);
                 }
+                last = answer;
+                lastAt = now;
             }
         }
         return waiting;
+    }
+
+    private void confirmRound(Accepted answer, long now) {
+        boolean isNewRound = last != null && last.term() == answer.term() && last.round() < answer.round();
+        if (isNewRound && now - diskHeardAt < quietNanos) {
+            network.accept(new Accepted(answer.from(), answer.to(), answer.term(), answer.round(), 0));
+        }
     }
 }

@@ -234,6 +234,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     public void finishedWrites(int count, List<Message> toSelf) {
         complete(() -> {
             long install = unfinishedWrites.finish(count);
+            acceptances.hearDisk(environment.nanoTime());
             if (install > 0) {
                 snapshots.install(install);
             }
@@ -356,6 +357,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     private void carryOut(Effects effects, long now) {
         effects.messages().forEach(environment.transport()::send);
+        if (unfinishedWrites.isEmpty()) {
+            acceptances.hearDisk(now);
+        }
         boolean isDiskIdle = effects.writes().isEmpty() && unfinishedWrites.isEmpty();
         unfinishedWrites.begin(
                 effects.writes(), acceptances.thoseThatWait(effects.messagesWhenDurable(), isDiskIdle, now));

@@ -45,6 +45,24 @@ class AcceptancesTest {
     }
 
     @Test
+    void newRoundIsConfirmedAheadOfEntriesThatAreBeingWritten() {
+        Message entry8 = new Accepted(1, 2, 1, 1, 8);
+        acceptances.hearDisk(0);
+
+        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7, entry8), false, 1_000_000))
+                .containsExactly(ENTRY_7, entry8);
+        assertThat(sent).containsExactly(new Accepted(1, 2, 1, 1, 0));
+    }
+
+    @Test
+    void serverWhoseDiskHangsConfirmsNoRound() {
+        acceptances.hearDisk(0);
+        acceptances.thoseThatWait(List.of(ENTRY_7, new Accepted(1, 2, 1, 1, 7)), false, HEARTBEAT.toNanos());
+
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
     void leaderIsAnsweredTwiceInAHeartbeatIntervalHoweverOftenItAsks() {
         for (int millis = 0; millis < 1000; millis++) {
             acceptances.thoseThatWait(List.of(ENTRY_7), true, millis * 1_000_000L);
