@@ -12,10 +12,11 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #                          server takes two thirds of the memory, and is as fast
 #   Xms, Xmn, ReservedCodeCacheSize, MALLOC_ARENA_MAX
 #                          limit an idle server to less than 200 MiB, so that three of them fit on a small machine; a young
-#                          generation of 48 MiB keeps collections rare and short under load
+#                          generation of 32 MiB keeps collections rare and short under load
+#   TrimNativeHeapInterval returns what RocksDB and the compilers have freed to the operating system
 #   Xss                    allows each thread to parse the most deeply nested transaction, which needs a quarter of this
 #                          size; unused parts of a stack take no memory
-#   Xmx                    limits the heap: uncommitted entries (64 MiB), the log's cache (64 MiB) and current requests
+#   Xmx                    limits the heap: uncommitted entries (64 MiB), the log's cache (16 MiB) and current requests
 #   MaxDirectMemorySize    limits the network's buffers
 #   leakDetection          would record a stack trace for one buffer in 128, which is useful only for developers
 #   ExitOnOutOfMemoryError stops a server without memory, which could otherwise keep running in part; its peers continue
@@ -24,6 +25,8 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #   LoopOptsCount to InlineSmallCode
 #                          spare the optimizing compiler 40 % of its work, with which it competes with the first clients. Its
 #                          code is as fast, because a server has few loops
+#   Tier2...NotifyFreqLog  keep the optimizing compiler away from a method until it has run 131,072 times: a few seconds under
+#                          full load, and many minutes at a hundred writes a second, where compiling costs more than it saves
 #   Xlog                   sends the JVM's warnings to the log, except those about its class archive
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 # RocksDB would start a shell to find this out.
@@ -32,9 +35,10 @@ if [[ -z "${ROCKSDB_MUSL_LIBC:-}" ]]; then
   if compgen -G "/lib/ld-musl-*" >/dev/null; then ROCKSDB_MUSL_LIBC=true; fi
 fi
 jvm_flags=(
-  -XX:+UseG1GC -Xms96m -Xmn48m -Xmx512m -Xss1m -XX:MaxDirectMemorySize=256m -XX:ReservedCodeCacheSize=64m
+  -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:MaxDirectMemorySize=256m -XX:ReservedCodeCacheSize=64m
   -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled "-Draftkv.native-dir=${cache:+$cache/native}"
   -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200
+  -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000
   -Draftkv.practice-reads=800
   -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr'
   --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow

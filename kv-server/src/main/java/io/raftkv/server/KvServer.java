@@ -102,6 +102,9 @@ public final class KvServer implements AutoCloseable {
     /** The maximum amount of data queued for one peer. */
     private static final long MAX_QUEUED_BYTES_PER_PEER = 64L << 20;
 
+    /** The cache is always full. Older entries are rarely needed, and then come from the operating system's cache. */
+    private static final long LOG_CACHE_BYTES = 8L << 20;
+
     /** Room for requests of the member itself, such as those that end leases, when clients use up their limit. */
     private static final int OWN_REQUESTS = 2_000;
 
@@ -353,8 +356,15 @@ public final class KvServer implements AutoCloseable {
 
     private static RaftNodeConfig nodeConfig(ServerConfig config, ClusterIdentity identity) {
         var keeping = config.logKeeping();
+        var usual = RaftConfig.Windows.DEFAULTS;
         var raft = RaftConfig.of(identity.memberId(), identity.firstConfiguration())
                 .withTimers(config.timers().electionTimeout(), config.timers().heartbeatInterval())
+                .withWindows(new RaftConfig.Windows(
+                        usual.maxAppendBytes(),
+                        usual.maxInflightMessages(),
+                        usual.maxInflightBytes(),
+                        usual.maxUncommittedBytes(),
+                        LOG_CACHE_BYTES))
                 .withRetainedEntries(keeping.retainedEntries());
         var defaults = RaftNodeConfig.of(identity.clusterId(), raft);
         return defaults.withAddresses(identity.addresses(config))

@@ -19,15 +19,6 @@ record ServerLauncher(Path script) {
     /** The system property with the directory of {@code kv-server}. The script {@code cluster} sets it. */
     static final String BIN_PROPERTY = "raftkv.bin";
 
-    /** Additional JVM flags, which the script {@code kv-server} reads. If a flag occurs twice, the last one counts. */
-    private static final String JAVA_OPTIONS = "RAFTKV_JAVA_OPTS";
-
-    /**
-     * A local cluster usually runs for minutes, and shares the machine with its clients. In the first minute the
-     * optimizing compiler uses more processor time than it saves.
-     */
-    private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
-
     /** If this directory exists, servers write their traces there. */
     static Path traces(Path clusterDir) {
         return clusterDir.resolve("traces");
@@ -66,7 +57,6 @@ record ServerLauncher(Path script) {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
                             member.logFile(clusterDir).toFile()));
-            builder.environment().merge(JAVA_OPTIONS, QUICK_COMPILER, (chosen, quick) -> quick + " " + chosen);
             return ServerProcess.of(builder.start().toHandle());
         } catch (IOException e) {
             throw new StartRefusedException(

@@ -66,7 +66,7 @@ final class ApplyQueue<R> {
     /**
      * The same configuration with a larger cache. The core's cache also holds uncommitted entries, and this server's
      * disk may lag behind the other servers' by as much again. With room for both, committed entries are still in
-     * memory when this server's disk has them and they can be applied.
+     * memory when this server's disk has them and they can be applied. A small cache is at most doubled.
      */
     static RaftConfig withCacheForUnapplied(RaftConfig config) {
         RaftConfig.Windows windows = config.windows();
@@ -75,7 +75,7 @@ final class ApplyQueue<R> {
                 windows.maxInflightMessages(),
                 windows.maxInflightBytes(),
                 windows.maxUncommittedBytes(),
-                windows.cacheBytes() + windows.maxUncommittedBytes()));
+                windows.cacheBytes() + Math.min(windows.cacheBytes(), windows.maxUncommittedBytes())));
     }
 
     /** Hands over the new entries up to {@code applicableIndex}, as far as the applier has room. */

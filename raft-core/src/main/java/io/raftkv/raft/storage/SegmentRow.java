@@ -145,9 +145,11 @@ final class SegmentRow implements AutoCloseable {
 
     /** The size of these segments on disk. */
     LogSize size() {
-        return new LogSize(
-                segments.size(),
-                segments.stream().mapToLong(Segment::allocatedTo).sum());
+        long bytes = 0;
+        for (Segment segment : segments) { // no stream, because this runs after each force
+            bytes += segment.allocatedTo();
+        }
+        return new LogSize(segments.size(), bytes);
     }
 
     /** Closes all files; the row is empty afterwards. */
