@@ -4,6 +4,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,42 +14,90 @@ import java.util.stream.Collectors;
  * which order its values were appended, and therefore in which order the transactions took effect. That order must have
  * no cycle, and neither must that order together with the real-time order, in which a transaction that ended comes
  * before one that began later.
+ *
+ * <p>It can also check a weaker {@link ConsistencyModel}, and transactions on registers.
  */
 public final class AppendChecker implements Checker {
 
+    private static final int MOST_OF_A_NAME = 3;
+
+    private final ConsistencyModel model;
+    private final boolean isOfRegisters;
+
+    /** Checks strict serializability. */
+    public AppendChecker() {
+        this(ConsistencyModel.STRICT_SERIALIZABLE);
+    }
+
+    /** Checks any model. */
+    public AppendChecker(ConsistencyModel model) {
+        this(model, false);
+    }
+
+    private AppendChecker(ConsistencyModel model, boolean isOfRegisters) {
+        this.model = model;
+        this.isOfRegisters = isOfRegisters;
+    }
+
+    /**
+     * Checks transactions with the steps {@code ["w", key, value]} and {@code ["r", key, value]}. Each value is written to a
+     * key only once. Registers tell less than lists, so some violations stay hidden.
+     */
+    public static AppendChecker ofRegisters(ConsistencyModel model) {
+        return new AppendChecker(model, true);
+    }
+
     @Override
     public String name() {
-        return "strict serializability (append)";
+        return model.title() + (isOfRegisters ? " (registers)" : " (append)");
     }
 
     @Override
     public Verdict check(History history) throws UnsuitableEventException {
         var transactions = new ArrayList<Transaction>();
         for (Operation operation : history.operations()) {
-            transactions.add(Transaction.of(operation));
+            transactions.add(Transaction.of(operation, isOfRegisters));
         }
         if (transactions.stream().noneMatch(Transaction::isAcknowledged)) {
             return new Verdict.Unknown(
                     "none of " + transactions.size() + " transactions is known to have taken effect");
         }
-        var lists = new AppendedLists(transactions);
+        boolean isStrict = model == ConsistencyModel.STRICT_SERIALIZABLE;
+        Versions versions =
+                isOfRegisters ? new WrittenRegisters(transactions, isStrict) : new AppendedLists(transactions);
         if (transactions.stream().noneMatch(Transaction::hasRead)) {
             return new Verdict.Unknown("no read was answered, so the order of the appends is unknown");
         }
-        var anomalies = new ArrayList<Anomaly>(lists.anomalies());
+        var anomalies = new ArrayList<Anomaly>(versions.anomalies());
         var graph = new DependencyGraph(transactions.size());
-        lists.addDependencies(graph);
+        versions.addDependencies(graph);
         RealTimeOrder.addTo(graph, history, transactions);
         Cycles.of(graph).forEach((name, cycle) -> anomalies.add(explained(name, cycle, transactions)));
+        anomalies.removeIf(anomaly -> !model.forbids(anomaly.name()));
         return anomalies.isEmpty()
-                ? new Verdict.Valid(lists.committed() + " of " + transactions.size()
-                        + " transactions took effect, and are strictly serializable as far as their reads tell")
+                ? new Verdict.Valid(
+                        versions.committed() + " of " + transactions.size() + " transactions took effect, and "
+                                + (isStrict ? "are strictly serializable" : "keep " + model.title())
+                                + " as far as their reads tell")
                 : new Verdict.Invalid(
-                        anomalies.stream().map(Anomaly::text).collect(Collectors.joining("\n")),
+                        text(anomalies),
                         anomalies.stream().map(Anomaly::name).collect(Collectors.toSet()),
                         Explanations.events(anomalies.stream()
                                 .flatMap(anomaly -> anomaly.operations().stream())
                                 .toList()));
+    }
+
+    /** The first few anomalies of each name; one mistake can cause thousands. */
+    private static String text(List<Anomaly> anomalies) {
+        var counts = new HashMap<String, Integer>();
+        var shown = new ArrayList<String>();
+        for (Anomaly anomaly : anomalies) {
+            if (counts.merge(anomaly.name(), 1, Integer::sum) <= MOST_OF_A_NAME) {
+                shown.add(anomaly.text());
+            }
+        }
+        int others = anomalies.size() - shown.size();
+        return String.join("\n", shown) + (others == 0 ? "" : "\nand " + others + " more of these kinds");
     }
 
     private static Anomaly explained(String name, List<Dependency> cycle, List<Transaction> transactions) {

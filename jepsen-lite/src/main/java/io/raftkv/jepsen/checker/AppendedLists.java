@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The values appended to each key and read from it: their order, what contradicts that order, and the dependencies that
  * follow from it.
  */
-final class AppendedLists {
+final class AppendedLists implements Versions {
 
     /**
      * A read of the values that other transactions appended.
@@ -68,18 +68,18 @@ final class AppendedLists {
         }
     }
 
-    /** How many transactions took effect. */
-    int committed() {
+    @Override
+    public int committed() {
         return committed.cardinality();
     }
 
-    /** The anomalies that can be found without searching for cycles. */
-    Set<Anomaly> anomalies() {
+    @Override
+    public Set<Anomaly> anomalies() {
         return anomalies;
     }
 
-    /** Adds the order of transactions that follows from the reads. */
-    void addDependencies(DependencyGraph graph) {
+    @Override
+    public void addDependencies(DependencyGraph graph) {
         var keys = new LinkedHashSet<>(writers.keySet());
         keys.addAll(longest.keySet());
         for (String key : keys) {

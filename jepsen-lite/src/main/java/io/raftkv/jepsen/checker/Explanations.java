@@ -7,11 +7,14 @@ import io.raftkv.jepsen.model.Register;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /** Describes operations and violations in words. */
 final class Explanations {
     private static final int LONGEST = 200;
+
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private Explanations() {}
 
@@ -78,7 +81,9 @@ final class Explanations {
 
     /** The beginning and the end of a long text. Long states mostly differ at the end. */
     static String cut(String whole) {
-        String text = whole.replace("\0", "\\0"); // the first key of etcd, which no terminal shows
+        // The first key of etcd is a zero byte, and other control characters could give orders to a terminal.
+        String text = CONTROL.matcher(whole.replace("\0", "\\0"))
+                .replaceAll(found -> "\\\\u%04X".formatted((int) found.group().charAt(0)));
         return text.length() <= LONGEST
                 ? text
                 : text.substring(0, LONGEST / 2) + " ... " + text.substring(text.length() - LONGEST / 2);

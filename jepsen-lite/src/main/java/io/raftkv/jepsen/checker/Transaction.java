@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction of the {@code append} workload. */
+/** A transaction on lists or on registers. A register is read as a list with at most one value, and written as if appended to. */
 record Transaction(Operation operation, List<Step> steps) {
 
     /** An append or a read of one key. */
@@ -21,7 +21,7 @@ record Transaction(Operation operation, List<Step> steps) {
     /** A read that was answered. */
     record Read(String key, List<?> values) implements Step {}
 
-    static Transaction of(Operation operation) throws UnsuitableEventException {
+    static Transaction of(Operation operation, boolean isOfRegisters) throws UnsuitableEventException {
         var arguments = new Arguments(operation);
         if (!arguments.function().equals("txn")) {
             throw arguments.wrongFunction("txn");
@@ -32,11 +32,13 @@ record Transaction(Operation operation, List<Step> steps) {
         }
         var steps = new ArrayList<Step>();
         for (Object item : items) {
-            Step step = step(item, isAnswered);
+            Step step = step(item, isAnswered, isOfRegisters);
             if (step != null) {
                 steps.add(step);
             } else if (isAnswered || !isRead(item)) {
-                String expected = "steps such as [\"append\", key, value] and [\"r\", key, [values]]";
+                String expected = isOfRegisters
+                        ? "steps such as [\"w\", key, value] and [\"r\", key, value]"
+                        : "steps such as [\"append\", key, value] and [\"r\", key, [values]]";
                 throw isAnswered ? arguments.wrongAnswer(expected) : arguments.wrongArgument(expected);
             }
         }
@@ -68,16 +70,19 @@ record Transaction(Operation operation, List<Step> steps) {
         return values;
     }
 
-    private static @Nullable Step step(@Nullable Object item, boolean isAnswered) {
+    private static @Nullable Step step(@Nullable Object item, boolean isAnswered, boolean isOfRegisters) {
         if (!(item instanceof List<?> parts) || parts.size() != 3 || parts.get(1) == null) {
             return null;
         }
         String key = String.valueOf(parts.get(1));
         Object last = parts.getLast();
-        if ("append".equals(parts.getFirst()) && last != null) {
+        if ((isOfRegisters ? "w" : "append").equals(parts.getFirst()) && last != null) {
             return new Append(key, last);
         }
         if (isRead(item) && isAnswered) {
+            if (isOfRegisters && last != null) {
+                return new Read(key, List.of(last));
+            }
             return last == null
                     ? new Read(key, List.of())
                     : last instanceof List<?> values ? new Read(key, values) : null;

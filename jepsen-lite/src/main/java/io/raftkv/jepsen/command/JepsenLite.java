@@ -75,9 +75,11 @@ public final class JepsenLite {
      * 1 would mean a violation.
      */
     private static int failed(Exception e, CommandLine command, CommandLine.ParseResult parsed) {
-        if (e instanceof HarnessException missing) {
-            command.getErr().println(command.getCommandSpec().qualifiedName(" ") + ": " + missing.getMessage());
-            return UNKNOWN;
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (cause instanceof HarnessException missing) {
+                command.getErr().println(command.getCommandSpec().qualifiedName(" ") + ": " + missing.getMessage());
+                return UNKNOWN;
+            }
         }
         command.getErr().println(command.getCommandSpec().qualifiedName(" ") + ": this is a bug:");
         e.printStackTrace(command.getErr());

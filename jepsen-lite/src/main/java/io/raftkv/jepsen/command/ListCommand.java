@@ -2,6 +2,8 @@ package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.model.Models;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.node.NodeWorkloads;
+import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.workload.Workloads;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -25,6 +27,11 @@ final class ListCommand implements Callable<Integer> {
         out.println("Nemeses (join several with +):");
         print("none", "no faults");
         Nemeses.all().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
+        out.println();
+        out.println("Workloads for programs (--node):");
+        NodeWorkloads.descriptions().forEach(this::print);
+        out.println();
+        out.println("Nemeses for programs: " + String.join(", ", NodeWorld.nemeses()));
         out.println();
         out.println("Models of check: " + Models.names());
         return JepsenLite.GOOD;

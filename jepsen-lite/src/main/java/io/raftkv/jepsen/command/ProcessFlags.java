@@ -5,8 +5,12 @@ import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessOptions.ClockKind;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.process.Program;
+import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.run.TestSpec;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -17,7 +21,8 @@ final class ProcessFlags {
             names = "--target",
             defaultValue = "raftkv",
             paramLabel = "PROGRAM",
-            description = "with --world process: tested program, raftkv or etcd (default: ${DEFAULT-VALUE})")
+            description =
+                    "with --world process: tested server: raftkv, etcd, or the command that starts a server with etcd's flags and API (default: ${DEFAULT-VALUE})")
     private String target = "";
 
     @Option(
@@ -70,7 +75,7 @@ final class ProcessFlags {
     String text() {
         var text = new StringBuilder();
         if (!target.equals("raftkv")) {
-            text.append(" --target ").append(target);
+            text.append(" --target ").append(TestSpec.quoted(target));
         }
         if (command != null) {
             text.append(" --command '").append(command).append('\'');
@@ -96,8 +101,27 @@ final class ProcessFlags {
                 yield new Program.RaftKv();
             }
             case "etcd" -> endpoints.isEmpty() ? started() : running();
-            default -> throw new IllegalArgumentException("there is no target '" + target + "', only raftkv, etcd");
+            default -> other();
         };
+    }
+
+    private Program other() {
+        if (command != null || !endpoints.isEmpty()) {
+            throw new IllegalArgumentException("--command and --endpoints need --target etcd");
+        }
+        List<String> words = NodeProgram.words(target);
+        if (words.isEmpty() || !exists(words.getFirst())) {
+            throw new IllegalArgumentException("there is no target '" + target
+                    + "', only raftkv, etcd, or a command that starts a server with etcd's API");
+        }
+        return new Program.Foreign(words);
+    }
+
+    private static boolean exists(String program) {
+        return program.contains("/")
+                ? new File(program).canExecute()
+                : Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+                        .anyMatch(directory -> new File(directory, program).canExecute());
     }
 
     private Program started() {

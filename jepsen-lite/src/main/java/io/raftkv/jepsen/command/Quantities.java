@@ -30,6 +30,18 @@ final class Quantities {
         throw new TypeConversionException("\"" + text + "\" is not a time above 0 such as 500ms, 30s or 5m");
     }
 
+    /**
+     * A number of clients, such as {@code 5}, or {@code 2n} for two for each server.
+     *
+     * @throws IllegalArgumentException if the text is something else
+     */
+    static int clients(String text, int servers) {
+        if (!text.matches("-?\\d{1,7}n?")) {
+            throw new IllegalArgumentException("--clients is '" + text + "', but must be a number such as 5 or 2n");
+        }
+        return Integer.parseInt(text.replace("n", "")) * (text.endsWith("n") ? servers : 1);
+    }
+
     static long bytes(String text) {
         Matcher matcher = QUANTITY.matcher(text);
         if (matcher.matches()) {

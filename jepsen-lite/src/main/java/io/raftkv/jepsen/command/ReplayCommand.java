@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.node.NodeResult;
+import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.sim.Build;
@@ -40,14 +42,18 @@ final class ReplayCommand implements Callable<Integer> {
         }
         SavedRun saved = SavedRuns.read(file, spec.commandLine());
         long begin = System.nanoTime();
-        TestResult result = SimulatedWorld.run(saved.plan(), Build.CORRECT);
+        NodeResult ofPrograms = saved.plan().spec().program() == null
+                ? null
+                : NodeWorld.of(out::println).run(saved.plan());
+        TestResult result = ofPrograms == null ? SimulatedWorld.run(saved.plan(), Build.CORRECT) : ofPrograms.result();
         var now = new Outcome(result);
         now.printSummary(out, (System.nanoTime() - begin) / 1e9);
         out.println(
                 saved.hasHistory(result.history())
                         ? "history: the same, event by event (" + saved.events() + " events)"
                         : "history: different from the saved one (" + saved.events() + " events then, "
-                                + result.history().events().size() + " now): the code or the file has changed");
+                                + result.history().events().size() + " now): "
+                                + (ofPrograms == null ? "the code or the file has changed" : ofPrograms.timing()));
         var then = new Outcome(
                 new TestResult(saved.plan().spec(), saved.plan().schedule(), result.history(), saved.findings()));
         out.println(

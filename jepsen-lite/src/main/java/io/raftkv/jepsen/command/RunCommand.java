@@ -2,10 +2,14 @@ package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.history.TextFile;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.node.NodeWorkloads;
+import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessWorld;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Draw;
+import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
@@ -30,6 +34,7 @@ import picocli.CommandLine.Spec;
 /** {@code jepsen-lite run}: runs one test for each seed until all are done or one fails. */
 @Command(
         name = "run",
+        aliases = "test",
         description =
                 "Runs workloads under faults and checks that the store keeps its promises. Without a description of"
                         + " the test, each run is another one, until a violation is found or ten minutes have passed.",
@@ -37,7 +42,9 @@ import picocli.CommandLine.Spec;
         footer = {
             "  jepsen-lite run",
             "  jepsen-lite run --within 1h --nemesis membership+kill",
-            "  jepsen-lite run --workload register --nemesis partition-half+kill --runs 100"
+            "  jepsen-lite run --workload register --nemesis partition-half+kill --runs 100",
+            "  jepsen-lite run --node ./my-node --workload lin-kv --within 10m",
+            "  jepsen-lite test -w broadcast --bin ./my-node --node-count 5 --time-limit 20 --nemesis partition"
         })
 final class RunCommand implements Callable<Integer> {
 
@@ -55,6 +62,7 @@ final class RunCommand implements Callable<Integer> {
             "--clients",
             "--rate",
             "--time",
+            "--time-limit",
             "--runs",
             "--conditions");
 
@@ -76,7 +84,7 @@ final class RunCommand implements Callable<Integer> {
     private String world = SIMULATION;
 
     @Option(
-            names = "--workload",
+            names = {"--workload", "-w"},
             defaultValue = "register",
             paramLabel = "NAME",
             description = "operations of the clients; see list (default: ${DEFAULT-VALUE})")
@@ -92,18 +100,19 @@ final class RunCommand implements Callable<Integer> {
     private @Nullable Path schedule;
 
     @Option(
-            names = "--nodes",
+            names = {"--nodes", "--node-count"},
             defaultValue = "3",
             paramLabel = "N",
             description = "number of servers (default: ${DEFAULT-VALUE})")
     private int nodes;
 
     @Option(
-            names = "--clients",
+            names = {"--clients", "--concurrency"},
             defaultValue = "5",
             paramLabel = "N",
-            description = "number of clients (default: ${DEFAULT-VALUE})")
-    private int clients;
+            description =
+                    "number of clients; 2n means two for each server (default: ${DEFAULT-VALUE}; with --node at least 1n)")
+    private String clients = "";
 
     @Option(
             names = "--rate",
@@ -116,8 +125,11 @@ final class RunCommand implements Callable<Integer> {
             names = "--time",
             defaultValue = "60s",
             paramLabel = "TIME",
-            description = "how long clients work, such as 60s (default: ${DEFAULT-VALUE})")
+            description = "how long clients work, such as 60s (default: ${DEFAULT-VALUE}; with --node 20s)")
     private Duration time = Duration.ZERO;
+
+    @Option(names = "--time-limit", paramLabel = "SECONDS", description = "the same as --time, in seconds")
+    private int timeLimit;
 
     @Option(
             names = "--seed",
@@ -127,7 +139,7 @@ final class RunCommand implements Callable<Integer> {
     private long seed;
 
     @Option(
-            names = "--runs",
+            names = {"--runs", "--test-count"},
             defaultValue = "1",
             paramLabel = "N",
             description = "number of runs, with this seed and the following ones (default: ${DEFAULT-VALUE})")
@@ -148,7 +160,7 @@ final class RunCommand implements Callable<Integer> {
             description =
                     "search: draw another test for each seed, on all processors, until a violation is found or this time"
                             + " has passed. --workload and --nemesis narrow it down, and --seed is the first one; other"
-                            + " descriptions of a test are refused (default without any other flag: 10m)")
+                            + " descriptions of a test are refused, except with --node (default without any other flag: 10m)")
     private @Nullable Duration within;
 
     @Option(
@@ -161,6 +173,9 @@ final class RunCommand implements Callable<Integer> {
 
     @Mixin
     private final ProcessFlags processFlags = new ProcessFlags();
+
+    @Mixin
+    private final NodeFlags nodeFlags = new NodeFlags();
 
     RunCommand(PrintWriter out, PrintWriter err) {
         this.out = out;
@@ -188,11 +203,15 @@ final class RunCommand implements Callable<Integer> {
             throw badUsage("--nemesis and --schedule exclude each other: faults are either random, as with --nemesis "
                     + nemesis + ", or those of " + schedule);
         }
+        NodeProgram program = program();
+        if (program != null) {
+            return test(program);
+        }
         if (within != null || OF_ONE_TEST.stream().noneMatch(this::isGiven)) {
             return search(within == null ? USUAL_SEARCH : within);
         }
         RunReport files = reportOfRun();
-        TestSpec first = specOf(seed);
+        TestSpec first = specOf(null);
         for (int run = 0; run < runs; run++) {
             TestSpec test = first.seed(seed + run);
             long begin = System.nanoTime();
@@ -211,6 +230,40 @@ final class RunCommand implements Callable<Integer> {
             }
         }
         return JepsenLite.GOOD;
+    }
+
+    private @Nullable NodeProgram program() {
+        NodeProgram program;
+        try {
+            program = nodeFlags.program();
+        } catch (IllegalArgumentException wrong) {
+            throw badUsage(wrong.getMessage());
+        }
+        for (String flag : program == null ? NodeFlags.NEED_A_PROGRAM : List.of("--world")) {
+            if (isGiven(flag)) {
+                throw badUsage(flag + (program == null ? ": only with --node" : ": not with --node"));
+            }
+        }
+        return program;
+    }
+
+    private int test(NodeProgram program) throws IOException, InterruptedException {
+        if (!isGiven("--workload")) {
+            throw badUsage("--node needs --workload: one of "
+                    + String.join(", ", NodeWorkloads.descriptions().keySet()));
+        }
+        if (within != null && (schedule != null || isGiven("--runs") || isGiven("--conditions"))) {
+            throw badUsage("--within draws the faults of each run; omit it, or --schedule, --runs and --conditions");
+        }
+        TestSpec first = specOf(program);
+        try {
+            NodeWorld.check(Plan.of(first, scheduleOf(first)));
+        } catch (IllegalArgumentException wrong) {
+            throw badUsage(wrong.getMessage());
+        }
+        var test =
+                new ProgramTest(new RunReport(out, err, SavedRun.NODES, schedule, "", report), nodeFlags.printsLogs());
+        return within == null ? test.run(first, runs, this::scheduleOf) : test.search(first, nemesis == null, within);
     }
 
     private boolean isGiven(String flag) {
@@ -265,18 +318,22 @@ final class RunCommand implements Callable<Integer> {
         });
     }
 
-    private TestSpec specOf(long first) {
+    private TestSpec specOf(@Nullable NodeProgram program) {
         try {
             int servers = processFlags.howManyRun() == 0 ? nodes : processFlags.howManyRun();
+            boolean isUsual = program == null;
             return new TestSpec(
                     workload,
-                    nemesis == null ? "none" : nemesis,
+                    nemesis == null ? "none" : nemesis.replace(',', '+'),
                     servers,
-                    clients,
+                    Math.max(Quantities.clients(clients, servers), isUsual || isGiven("--clients") ? 0 : servers),
                     rate,
-                    time,
-                    first,
-                    Conditions.parse(conditions));
+                    isGiven("--time-limit")
+                            ? Duration.ofSeconds(timeLimit)
+                            : isUsual || isGiven("--time") ? time : ProgramTest.USUAL_TIME,
+                    seed,
+                    Conditions.parse(conditions),
+                    program);
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }

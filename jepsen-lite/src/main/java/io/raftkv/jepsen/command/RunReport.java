@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
@@ -47,14 +48,24 @@ record RunReport(
         if (directory == null) {
             return;
         }
-        var plan = Plan.of(result.spec(), result.schedule());
         var traces = new ServerTraces(directory.resolve(LOGS));
-        var retelling = isSimulated() ? SimulatedWorld.retelling(plan, Build.CORRECT) : traces;
-        Path page = RunDirectory.write(SavedRun.of(world, plan, result), result, again(result), retelling, directory);
+        write(result, isSimulated() ? SimulatedWorld.retelling(planOf(result), Build.CORRECT) : traces);
         if (!result.isViolated()) {
             traces.delete(); // they are large
         }
-        err.println("report: " + page + ", with history.jsonl, schedule.txt and run.json beside it");
+    }
+
+    /** The same for a run whose messages have been kept. */
+    void write(TestResult result, Retelling retelling) throws IOException {
+        if (directory != null) {
+            var saved = SavedRun.of(world, planOf(result), result);
+            Path page = RunDirectory.write(saved, result, again(result), retelling, directory);
+            err.println("report: " + page + ", with history.jsonl, schedule.txt and run.json beside it");
+        }
+    }
+
+    private static Plan planOf(TestResult result) {
+        return Plan.of(result.spec(), result.schedule());
     }
 
     /** After a search that found nothing to report, so that nobody takes an earlier violation for a new one. */
@@ -66,7 +77,7 @@ record RunReport(
 
     void sayHowToRepeat(TestResult result) {
         out.println("again: " + again(result));
-        if (directory != null && isSimulated()) {
+        if (directory != null && (isSimulated() || world.equals(SavedRun.NODES))) {
             Path file = directory.resolve(RunDirectory.RUN_FILE);
             out.println("replay: " + SavedRun.replayLine(file));
             if (result.isViolated()) {

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.run.RunFile;
 import io.raftkv.jepsen.run.SavedRun;
 import java.io.IOException;
@@ -15,7 +16,7 @@ final class SavedRuns {
 
     private SavedRuns() {}
 
-    /** Reads a run of the simulation. Any other content is reported as wrong usage. */
+    /** Reads a run of the simulation or of programs. Any other content is reported as wrong usage. */
     static SavedRun read(Path file, CommandLine command) {
         SavedRun saved;
         try {
@@ -29,6 +30,13 @@ final class SavedRuns {
                     file + ": it ran in the world " + saved.world()
                             + ", where runs cannot be repeated exactly; for a similar run: "
                             + saved.plan().spec().commandLine(saved.world()));
+        }
+        if (saved.plan().spec().program() != null) {
+            try {
+                NodeWorld.check(saved.plan());
+            } catch (IllegalArgumentException wrong) {
+                throw new ParameterException(command, file + ": " + wrong.getMessage(), wrong);
+            }
         }
         return saved;
     }

@@ -7,6 +7,8 @@ import io.raftkv.jepsen.sim.Search;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * {@code jepsen-lite run} without a description of the test: a {@link Search} with its progress on the terminal.
@@ -23,10 +25,22 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
      * @param within no run begins after this time
      */
     int search(Draw draw, long firstSeed, Duration within) throws IOException, InterruptedException {
+        return search(listener -> Search.of(draw, Build.CORRECT, firstSeed, within, listener), within, report::write);
+    }
+
+    /** Writes the report of a violation. */
+    @FunctionalInterface
+    interface Writing {
+        void write(TestResult violation) throws IOException;
+    }
+
+    /** The same for the search that {@code maker} creates with a listener. */
+    int search(Function<Consumer<Search.Progress>, Search> maker, Duration within, Writing writing)
+            throws IOException, InterruptedException {
         var nextLine = new Object() {
             private Duration at = BETWEEN_LINES;
         };
-        var search = Search.of(draw, Build.CORRECT, firstSeed, within, progress -> {
+        var search = maker.apply(progress -> {
             if (progress.elapsed().compareTo(nextLine.at) >= 0) {
                 nextLine.at = progress.elapsed().plus(BETWEEN_LINES);
                 err.println(progress.elapsed().toSeconds() + " s of " + within.toSeconds() + " s: " + runs(progress));
@@ -45,7 +59,7 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
         var outcome = new Outcome(violation);
         outcome.printSummary(out, seconds);
         outcome.explain(out);
-        report.write(violation);
+        writing.write(violation);
         report.sayHowToRepeat(violation);
         return outcome.exitCode();
     }

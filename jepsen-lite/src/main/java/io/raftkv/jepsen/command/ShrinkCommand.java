@@ -1,6 +1,11 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.node.NodeResult;
+import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.node.Timing;
+import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
+import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.shrink.Shrinker;
@@ -55,6 +60,11 @@ final class ShrinkCommand implements Callable<Integer> {
 
     private Duration lastLine = Duration.ZERO;
 
+    // What programs did is kept, because they may not do it again.
+    private NodeWorld programs = NodeWorld.of(line -> {});
+    private @Nullable NodeResult ofLatest;
+    private @Nullable NodeResult ofSmallest;
+
     ShrinkCommand(PrintWriter out, PrintWriter err) {
         this.out = out;
         this.err = err;
@@ -66,20 +76,14 @@ final class ShrinkCommand implements Callable<Integer> {
             throw new IllegalStateException("picocli sets them");
         }
         SavedRun saved = SavedRuns.read(file, spec.commandLine());
-        TestResult failed = SimulatedWorld.run(saved.plan(), Build.CORRECT);
+        TestResult failed = run(saved.plan());
         if (!failed.isViolated()) {
             var outcome = new Outcome(failed);
             out.println("nothing to shrink: this run breaks no promise with the current code, its verdict is "
                     + outcome.word());
             return outcome.exitCode();
         }
-        var shrinker = new Shrinker(
-                saved.plan(),
-                failed,
-                plan -> SimulatedWorld.run(plan, Build.CORRECT),
-                within,
-                System::nanoTime,
-                this::progress);
+        var shrinker = new Shrinker(saved.plan(), failed, this::run, within, System::nanoTime, this::progress);
         out.println("before: " + Shrunk.sizeOf(saved.plan(), failed));
         out.println("fails: " + shrinker.failure());
         Shrunk shrunk = shrinker.shrink();
@@ -91,11 +95,26 @@ final class ShrinkCommand implements Callable<Integer> {
                             + " and the faults below are enough");
         }
         new Outcome(shrunk.result()).explain(out);
-        write(shrunk, report == null ? file.resolveSibling("shrunk") : report);
+        write(saved.world(), shrunk, report == null ? file.resolveSibling("shrunk") : report);
         return JepsenLite.VIOLATION;
     }
 
+    private TestResult run(Plan plan) {
+        if (plan.spec().program() == null) {
+            return SimulatedWorld.run(plan, Build.CORRECT);
+        }
+        var latest = programs.run(plan);
+        if (ofLatest == null) {
+            out.println("timing: " + latest.timing());
+            programs = latest.timing() == Timing.IN_STEP ? programs.hurrying() : programs;
+            ofSmallest = latest;
+        }
+        ofLatest = latest;
+        return latest.result();
+    }
+
     private void progress(Shrunk smaller) {
+        ofSmallest = ofLatest;
         if (smaller.elapsed().minus(lastLine).compareTo(BETWEEN_LINES) >= 0) {
             lastLine = smaller.elapsed();
             err.printf("%4d s, %d runs: %s%n", lastLine.toSeconds(), smaller.runs(), smaller.size());
@@ -109,10 +128,10 @@ final class ShrinkCommand implements Callable<Integer> {
         };
     }
 
-    private void write(Shrunk shrunk, Path directory) throws IOException {
+    private void write(String world, Shrunk shrunk, Path directory) throws IOException {
         String again = SavedRun.replayLine(directory.resolve(RunDirectory.RUN_FILE));
-        var smallest = SavedRun.of(SavedRun.SIMULATION, shrunk.plan(), shrunk.result());
-        var retelling = SimulatedWorld.retelling(shrunk.plan(), Build.CORRECT);
+        var smallest = SavedRun.of(world, shrunk.plan(), shrunk.result());
+        Retelling retelling = ofSmallest == null ? SimulatedWorld.retelling(shrunk.plan(), Build.CORRECT) : ofSmallest;
         Path page = RunDirectory.write(smallest, shrunk.result(), again, retelling, directory);
         out.println("replay: " + again);
         err.println("report: " + page);

@@ -10,22 +10,12 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** JSON objects with the names that Jepsen uses in EDN, each on lines of its own, or all of them in one array. */
 final class JsonEvents implements EventFormat {
     private static final String EXAMPLE =
             "a JSON object such as {\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"value\":null}";
-
-    /** A whole number that is written with more digits, such as 1e99, stays a fraction. */
-    private static final int MOST_DIGITS = 40;
 
     @Override
     public void read(String text, EventReader events) throws MalformedEventException {
@@ -106,7 +96,7 @@ final class JsonEvents implements EventFormat {
     private static Event event(String text) throws MalformedEventException {
         try (var json = new JsonReader(new StringReader(text))) {
             json.setStrictness(Strictness.STRICT);
-            if (!(value(json) instanceof Map<?, ?> fields)) {
+            if (!(PlainJson.value(json) instanceof Map<?, ?> fields)) {
                 throw MalformedEventException.expected(EXAMPLE, text);
             }
             return Fields.event(fields);
@@ -139,7 +129,7 @@ final class JsonEvents implements EventFormat {
                 json.name(Fields.KEY).value(event.key());
             }
             json.name(Fields.VALUE);
-            write(event.value(), json);
+            PlainJson.write(event.value(), json);
             if (event.error() != null) {
                 json.name(Fields.ERROR).value(event.error());
             }
@@ -148,84 +138,5 @@ final class JsonEvents implements EventFormat {
             throw new UncheckedIOException("a string cannot fail to be written", e);
         }
         to.append(text);
-    }
-
-    private static @Nullable Object value(JsonReader json) throws IOException, MalformedEventException {
-        return switch (json.peek()) {
-            case NULL -> {
-                json.nextNull();
-                yield null;
-            }
-            case BOOLEAN -> json.nextBoolean();
-            case STRING -> json.nextString();
-            case NUMBER -> number(json.nextString());
-            case BEGIN_ARRAY -> {
-                var items = new ArrayList<@Nullable Object>();
-                json.beginArray();
-                while (json.hasNext()) {
-                    items.add(value(json));
-                }
-                json.endArray();
-                yield items;
-            }
-            default -> {
-                var fields = new LinkedHashMap<String, @Nullable Object>();
-                json.beginObject();
-                while (json.hasNext()) {
-                    String name = json.nextName();
-                    if (fields.containsKey(name)) {
-                        throw MalformedEventException.expected("each field once", name + " a second time");
-                    }
-                    fields.put(name, value(json));
-                }
-                json.endObject();
-                yield fields;
-            }
-        };
-    }
-
-    /** JSON has only one type for numbers: 1.0 is 1. */
-    private static Object number(String text) throws MalformedEventException {
-        try {
-            BigDecimal number = new BigDecimal(text).stripTrailingZeros();
-            if (number.scale() > 0 || number.precision() - (long) number.scale() > MOST_DIGITS) {
-                return number;
-            }
-            BigInteger whole = number.toBigIntegerExact();
-            return whole.bitLength() < Long.SIZE ? (Object) whole.longValue() : whole;
-        } catch (NumberFormatException e) {
-            throw MalformedEventException.expected("a number", text);
-        }
-    }
-
-    private static void write(@Nullable Object value, JsonWriter json) throws IOException {
-        switch (value) {
-            case null -> json.nullValue();
-            case String text -> json.value(text);
-            case Boolean truth -> json.value(truth);
-            case Number number -> json.value(number);
-            case List<?> list -> {
-                json.beginArray();
-                for (Object item : list) {
-                    write(item, json);
-                }
-                json.endArray();
-            }
-            case Map<?, ?> map -> {
-                // Sorted by name, because the order of Map.of differs between JVMs and the same history must give the
-                // same file.
-                var fields = new TreeMap<String, @Nullable Object>();
-                map.forEach((name, field) -> fields.put(String.valueOf(name), field));
-                json.beginObject();
-                for (var entry : fields.entrySet()) {
-                    json.name(entry.getKey());
-                    write(entry.getValue(), json);
-                }
-                json.endObject();
-            }
-            default ->
-                throw new IllegalArgumentException(
-                        "a history holds no " + value.getClass().getName());
-        }
     }
 }

@@ -18,6 +18,9 @@ import java.util.random.RandomGenerator;
 /** The list of all faults, each as a {@link Nemesis}. */
 public final class Nemeses {
 
+    /** The name of a nemesis that chooses among the kinds of partitions. It is not in the list. */
+    public static final String ANY_PARTITION = "partition";
+
     private static final Fault HEAL_NETWORK = new Fault.HealNetwork();
     private static final long MILLION = 1_000_000;
 
@@ -191,6 +194,9 @@ public final class Nemeses {
     }
 
     private static Nemesis named(String name) {
+        if (name.equals(ANY_PARTITION)) {
+            return new Strikes(name, "a partition of any kind", Nemeses::anyPartition);
+        }
         return ALL.stream()
                 .filter(nemesis -> nemesis.name().equals(name))
                 .findFirst()
@@ -245,6 +251,12 @@ public final class Nemeses {
     }
 
     // Nemeses that belong to no group.
+
+    private static Episode anyPartition(RandomGenerator random, Victims victims) {
+        var kinds = List.of(PartitionKind.PARTITION_ONE, PartitionKind.PARTITION_HALF, PartitionKind.MAJORITIES_RING);
+        int choices = victims.nodes() > 3 ? kinds.size() : 2; // a ring of three cuts nothing
+        return Episode.of(new Fault.Partition(kinds.get(random.nextInt(choices)), victims.order()), HEAL_NETWORK);
+    }
 
     private static Episode oneWay(RandomGenerator random, Victims victims) {
         var kind = random.nextBoolean() ? PartitionKind.ONE_WAY_MUTE : PartitionKind.ONE_WAY_DEAF;

@@ -103,6 +103,11 @@ public record Schedule(List<Step> steps) {
         return at(time -> time.dividedBy(times));
     }
 
+    /** The same steps, each after {@code factor} times its time, in whole milliseconds. */
+    public Schedule stretchedBy(double factor) {
+        return at(time -> Duration.ofMillis(Math.round(time.toMillis() * factor)));
+    }
+
     /** The same steps, each later by this time. */
     public Schedule laterBy(Duration delay) {
         return at(time -> time.plus(delay));

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +20,9 @@ public final class HtmlReport {
 
     /** The most findings with an enlarged drawing. */
     private static final int MAX_ENLARGEMENTS = 4;
+
+    private static final int LINES_OF_LOG = 50;
+    private static final int LONGEST_LINE_OF_LOG = 400;
 
     /** Name of the page that plays back what the servers did. */
     private static final String SERVERS_PAGE = "servers.html";
@@ -77,6 +81,7 @@ public final class HtmlReport {
         }
         configuration();
         messages();
+        logs();
         html.close();
         Pages.close(html);
     }
@@ -120,6 +125,9 @@ public final class HtmlReport {
         link("configuration", "Configuration");
         if (!input.messageDiagram().isEmpty()) {
             link("messages", "Messages");
+        }
+        if (!input.logs().isEmpty()) {
+            link("logs", "Logs");
         }
         html.close().close().close();
     }
@@ -319,6 +327,27 @@ public final class HtmlReport {
         } else {
             Tables.configuration(html, input.configuration());
         }
+        html.close();
+    }
+
+    private void logs() {
+        if (input.logs().isEmpty()) {
+            return;
+        }
+        section("logs", "Logs");
+        input.logs().forEach((name, log) -> {
+            List<String> lines = log.lines().toList();
+            String end = lines.subList(Math.max(0, lines.size() - LINES_OF_LOG), lines.size()).stream()
+                    .map(line -> Words.shortened(line, LONGEST_LINE_OF_LOG))
+                    .collect(Collectors.joining("\n"));
+            html.open("details")
+                    .element("summary", name + ": the end of its standard error")
+                    .element("pre", end, "tabindex", "0", "class", "diagram")
+                    .open("p")
+                    .element("a", "More in logs/" + name + ".log", "href", Links.encoded("logs/" + name + ".log"))
+                    .close()
+                    .close();
+        });
         html.close();
     }
 

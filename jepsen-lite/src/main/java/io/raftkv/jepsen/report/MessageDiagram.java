@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -16,8 +17,9 @@ import java.util.stream.IntStream;
  *
  * @param rows in the order in which they happened
  * @param caption the part of the run that they cover
+ * @param names gives the name of a server
  */
-public record MessageDiagram(List<MessageRow> rows, String caption) {
+public record MessageDiagram(List<MessageRow> rows, String caption, LongFunction<String> names) {
 
     /** A diagram without rows. */
     public static final MessageDiagram NONE = new MessageDiagram(List.of(), "");
@@ -30,6 +32,11 @@ public record MessageDiagram(List<MessageRow> rows, String caption) {
         rows = List.copyOf(rows);
     }
 
+    /** A diagram of this project's servers. */
+    public MessageDiagram(List<MessageRow> rows, String caption) {
+        this(rows, caption, Retelling.NONE::nameOf);
+    }
+
     /**
      * The diagram of a run that broke a promise. For any other run it is {@link #NONE}, and the messages are not
      * requested.
@@ -40,7 +47,9 @@ public record MessageDiagram(List<MessageRow> rows, String caption) {
         }
         var violation = ViolationTime.of(findings, history);
         List<MessageRow> rows = retelling.rows(violation.from(), violation.to());
-        return rows.isEmpty() ? NONE : new MessageDiagram(selected(rows, violation), violation.text());
+        return rows.isEmpty()
+                ? NONE
+                : new MessageDiagram(selected(rows, violation), violation.text(), retelling::nameOf);
     }
 
     /** Chooses notable rows before ordinary ones, and near ones before distant ones. */
@@ -114,10 +123,10 @@ public record MessageDiagram(List<MessageRow> rows, String caption) {
         return String.format(Locale.ROOT, "%.6f s", row.time() / 1e9);
     }
 
-    static String text(MessageRow row) {
+    String text(MessageRow row) {
         return row instanceof MessageRow.Arrow arrow
-                ? "S" + arrow.from() + (arrow.isLost() ? " ✗ S" : " → S") + arrow.to() + "  " + arrow.text()
-                        + (arrow.isLost() ? " (" + arrow.loss() + ")" : "")
+                ? names.apply(arrow.from()) + (arrow.isLost() ? " ✗ " : " → ") + names.apply(arrow.to()) + "  "
+                        + arrow.text() + (arrow.isLost() ? " (" + arrow.loss() + ")" : "")
                 : row.text();
     }
 }

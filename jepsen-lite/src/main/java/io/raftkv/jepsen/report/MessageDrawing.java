@@ -71,7 +71,8 @@ final class MessageDrawing {
                 + MessageDiagram.time(rows.getLast());
         Svg.open(
                 html, Svg.WIDTH, TOP + rows.size() * ROW_HEIGHT + 6, name, "The text below the drawing says the same.");
-        servers.forEach(server -> Svg.text(html, "server middle", x(server), TOP - 10, "S" + server));
+        servers.forEach(server -> Svg.text(
+                html, "server middle", x(server), TOP - 10, diagram.names().apply(server)));
         for (int at = 0; at < rows.size(); at++) {
             row(html, rows.get(at), TOP + at * ROW_HEIGHT);
         }
@@ -103,7 +104,7 @@ final class MessageDrawing {
             case MessageRow.Note note -> {}
             case MessageRow.LeftOut leftOut -> {}
         }
-        Svg.text(html, textStyle(row), textLeft, baseline, Words.shortened(MessageDiagram.text(row), (int)
+        Svg.text(html, textStyle(row), textLeft, baseline, Words.shortened(diagram.text(row), (int)
                 ((Svg.WIDTH - textLeft) / CHARACTER_WIDTH)));
     }
 

@@ -21,6 +21,7 @@ import java.util.Objects;
  * @param history the events of clients and faults
  * @param messageDiagram the messages between the servers; {@link MessageDiagram#NONE} if they are unknown
  * @param recording what the servers did, from {@link ServerRecording}; empty if it is unknown
+ * @param logs what programs have logged, by their names
  */
 public record ReportInput(
         String title,
@@ -30,7 +31,30 @@ public record ReportInput(
         Map<String, String> furtherCommands,
         History history,
         MessageDiagram messageDiagram,
-        String recording) {
+        String recording,
+        Map<String, String> logs) {
+
+    /** Creates an input without logs. */
+    public ReportInput(
+            String title,
+            List<Finding> findings,
+            Map<String, String> configuration,
+            String reproduction,
+            Map<String, String> furtherCommands,
+            History history,
+            MessageDiagram messageDiagram,
+            String recording) {
+        this(
+                title,
+                findings,
+                configuration,
+                reproduction,
+                furtherCommands,
+                history,
+                messageDiagram,
+                recording,
+                Map.of());
+    }
 
     /** Creates an input without a recording. */
     public ReportInput(
@@ -63,6 +87,7 @@ public record ReportInput(
         Objects.requireNonNull(messageDiagram, "messageDiagram");
         Objects.requireNonNull(recording, "recording");
         findings = List.copyOf(findings);
+        logs = Collections.unmodifiableMap(new LinkedHashMap<>(logs));
         furtherCommands = Collections.unmodifiableMap(new LinkedHashMap<>(furtherCommands));
         configuration = Collections.unmodifiableMap(new LinkedHashMap<>(configuration));
     }

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.report;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.sim.Trace;
 import java.util.List;
+import java.util.Map;
 
 /** Returns what the servers did during a part of a run. This may repeat the run. */
 @FunctionalInterface
@@ -26,5 +27,15 @@ public interface Retelling {
      */
     default String recording(long from, long to, Recording.Heading heading, List<Trace.Event> notes) {
         return "";
+    }
+
+    /** The name of a server in the {@link #rows}. */
+    default String nameOf(long server) {
+        return "S" + server;
+    }
+
+    /** What the servers have logged, by their names; empty if that is kept elsewhere. */
+    default Map<String, String> logs() {
+        return Map.of();
     }
 }

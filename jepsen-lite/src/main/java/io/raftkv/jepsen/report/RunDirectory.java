@@ -47,6 +47,10 @@ public final class RunDirectory {
         Files.createDirectories(directory);
         HistoryFormat.JSONL.write(input.history(), directory.resolve("history.jsonl"));
         Files.writeString(directory.resolve("schedule.txt"), schedule + System.lineSeparator());
+        for (var log : input.logs().entrySet()) {
+            Files.writeString(
+                    Files.createDirectories(directory.resolve("logs")).resolve(log.getKey() + ".log"), log.getValue());
+        }
         return HtmlReport.write(input, directory);
     }
 
@@ -61,7 +65,8 @@ public final class RunDirectory {
                 furtherCommands(saved, result, again, file),
                 result.history(),
                 MessageDiagram.of(result.findings(), result.history(), retelling),
-                ServerRecording.of(title, result.findings(), result.history(), retelling));
+                ServerRecording.of(title, result.findings(), result.history(), retelling),
+                retelling.logs());
     }
 
     /** Further commands for the {@code run.json} beside the page, which may have been moved. */
@@ -86,6 +91,9 @@ public final class RunDirectory {
         TestSpec spec = saved.plan().spec();
         var configuration = new LinkedHashMap<String, String>();
         configuration.put("world", saved.world());
+        if (spec.program() != null) {
+            configuration.put("program", spec.program().flags());
+        }
         configuration.put("workload", spec.workload());
         configuration.put("nemesis", spec.nemesis());
         configuration.put("nodes", Integer.toString(spec.nodes()));

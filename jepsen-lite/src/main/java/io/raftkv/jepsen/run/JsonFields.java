@@ -59,6 +59,10 @@ final class JsonFields {
         return (int) number;
     }
 
+    JsonFields object(String name) {
+        return new JsonFields(" of \"" + name + "\"", object.get(name));
+    }
+
     List<JsonElement> items(String name) {
         if (object.get(name) instanceof JsonArray items) {
             return items.asList();

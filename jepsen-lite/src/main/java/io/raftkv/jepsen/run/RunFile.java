@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 
 /**
  * The file format of a {@link SavedRun}: one JSON object, whose values people may edit. Unknown fields are ignored.
- * {@code conditions} is present only if they are not the usual ones, {@code operations} only if not all are selected; {@code kinds} and {@code atEvents} of a
+ * {@code program} is present only if one was tested, {@code conditions} only if they are not the usual ones, {@code operations} only if not all are selected; {@code kinds} and {@code atEvents} of a
  * finding only if it is a violation.
  */
 public final class RunFile {
@@ -76,6 +76,9 @@ public final class RunFile {
         object.addProperty("version", VERSION);
         object.addProperty("world", run.world());
         TestSpec spec = run.plan().spec();
+        if (spec.program() != null) {
+            object.add("program", spec.program().toJson());
+        }
         object.addProperty("workload", spec.workload());
         object.addProperty("nemesis", spec.nemesis());
         object.addProperty("nodes", spec.nodes());
@@ -133,7 +136,8 @@ public final class RunFile {
                 fields.smallNumber("rate"),
                 Duration.ofMillis(fields.number("timeMillis")),
                 fields.number("seed"),
-                fields.has("conditions") ? Conditions.parse(fields.text("conditions")) : Conditions.USUAL);
+                fields.has("conditions") ? Conditions.parse(fields.text("conditions")) : Conditions.USUAL,
+                fields.has("program") ? NodeProgram.fromJson(fields.object("program")) : null);
         var plan = new Plan(spec, schedule(fields.texts("schedule")), operations(fields));
         return new SavedRun(
                 fields.text("world"),

@@ -26,6 +26,9 @@ public record SavedRun(String world, Plan plan, List<Finding> findings, int even
     /** The world whose runs can be repeated event by event. */
     public static final String SIMULATION = "sim";
 
+    /** The world of programs that speak Maelstrom's protocol. It depends on the program whether a run repeats exactly. */
+    public static final String NODES = "nodes";
+
     /** Copies the list. */
     public SavedRun {
         findings = List.copyOf(findings);
@@ -39,17 +42,17 @@ public record SavedRun(String world, Plan plan, List<Finding> findings, int even
 
     /** Whether the run can be repeated and made smaller. */
     public boolean isRepeatable() {
-        return world.equals(SIMULATION);
+        return world.equals(SIMULATION) || plan.spec().program() != null;
     }
 
     /** The command line that repeats a saved run. */
     public static String replayLine(Path file) {
-        return TestSpec.program() + " replay " + TestSpec.quoted(file);
+        return TestSpec.tester() + " replay " + TestSpec.quoted(file);
     }
 
     /** The command line that makes a saved run smaller. */
     public static String shrinkLine(Path file) {
-        return TestSpec.program() + " shrink " + TestSpec.quoted(file);
+        return TestSpec.tester() + " shrink " + TestSpec.quoted(file);
     }
 
     /** Whether a history equals that of this run, event by event. */

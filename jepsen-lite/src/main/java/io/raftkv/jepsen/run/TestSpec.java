@@ -8,18 +8,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a test: all values that determine a simulated run.
+ * Describes a test: all values that determine a run.
  *
- * @param workload what clients do: a name of {@link Workloads}
+ * @param workload what clients do: a name of {@link Workloads}, or of a workload for programs
  * @param nemesis the faults: names of {@link Nemeses} joined by {@code +}, or {@code none}
- * @param nodes the number of servers at the start, 1 to 9
+ * @param nodes the number of servers at the start, 1 to 9; of programs up to 100
  * @param clients the number of clients, each with one operation in progress, at least 1
  * @param rate how many operations all clients together begin in a second, at least 1
  * @param time how long clients work and faults happen
  * @param seed determines all random choices
  * @param conditions whether the seed also determines the limits of the servers and the habits of the clients
+ * @param program runs in place of this project's servers; null for these
  */
 public record TestSpec(
         String workload,
@@ -29,9 +31,16 @@ public record TestSpec(
         int rate,
         Duration time,
         long seed,
-        Conditions conditions) {
+        Conditions conditions,
+        @Nullable NodeProgram program) {
 
     private static final int MAX_NODES = 9;
+    private static final int MAX_PROGRAMS = 100;
+    private static final int MAX_CLIENTS_OF_PROGRAMS = 1_000;
+    private static final int MAX_RATE_OF_PROGRAMS = 100_000;
+
+    /** The mean time from one step of a nemesis to the next. */
+    private static final double USUAL_INTERVAL_MILLIS = 3_250;
 
     /** Drawn faults follow each other up to this many times faster than usual. */
     private static final int FASTEST = 5;
@@ -45,12 +54,31 @@ public record TestSpec(
      * @throws IllegalArgumentException if a value is wrong; the message names it and its range
      */
     public TestSpec {
-        Workloads.create(workload);
+        if (program == null) {
+            Workloads.create(workload);
+        } else {
+            require(clients <= MAX_CLIENTS_OF_PROGRAMS, "clients", clients, "at most " + MAX_CLIENTS_OF_PROGRAMS);
+            require(rate <= MAX_RATE_OF_PROGRAMS, "rate", rate, "at most " + MAX_RATE_OF_PROGRAMS);
+        }
         Nemeses.parse(nemesis);
-        require(nodes >= 1 && nodes <= MAX_NODES, "nodes", nodes, "1 to " + MAX_NODES);
+        int maxNodes = program == null ? MAX_NODES : MAX_PROGRAMS;
+        require(nodes >= 1 && nodes <= maxNodes, "nodes", nodes, "1 to " + maxNodes);
         require(clients >= 1, "clients", clients, "at least 1");
         require(rate >= 1, "rate", rate, "at least 1");
         require(time.isPositive(), "time", time, "above 0");
+    }
+
+    /** A test of this project's servers. */
+    public TestSpec(
+            String workload,
+            String nemesis,
+            int nodes,
+            int clients,
+            int rate,
+            Duration time,
+            long seed,
+            Conditions conditions) {
+        this(workload, nemesis, nodes, clients, rate, time, seed, conditions, null);
     }
 
     /** Under the usual conditions. */
@@ -65,32 +93,32 @@ public record TestSpec(
 
     /** The same test with another seed. */
     public TestSpec seed(long other) {
-        return new TestSpec(workload, nemesis, nodes, clients, rate, time, other, conditions);
+        return new TestSpec(workload, nemesis, nodes, clients, rate, time, other, conditions, program);
     }
 
     /** The same test with another length. */
     public TestSpec time(Duration other) {
-        return new TestSpec(workload, nemesis, nodes, clients, rate, other, seed, conditions);
+        return new TestSpec(workload, nemesis, nodes, clients, rate, other, seed, conditions, program);
     }
 
     /** The same test with other clients. */
     public TestSpec clients(int otherClients, int otherRate) {
-        return new TestSpec(workload, nemesis, nodes, otherClients, otherRate, time, seed, conditions);
+        return new TestSpec(workload, nemesis, nodes, otherClients, otherRate, time, seed, conditions, program);
     }
 
     /** The same test with another number of servers. */
     public TestSpec nodes(int other) {
-        return new TestSpec(workload, nemesis, other, clients, rate, time, seed, conditions);
+        return new TestSpec(workload, nemesis, other, clients, rate, time, seed, conditions, program);
     }
 
     /** The same test with other faults. */
     public TestSpec nemesis(String other) {
-        return new TestSpec(workload, other, nodes, clients, rate, time, seed, conditions);
+        return new TestSpec(workload, other, nodes, clients, rate, time, seed, conditions, program);
     }
 
     /** The same test under other conditions. */
     public TestSpec conditions(Conditions other) {
-        return new TestSpec(workload, nemesis, nodes, clients, rate, time, seed, other);
+        return new TestSpec(workload, nemesis, nodes, clients, rate, time, seed, other, program);
     }
 
     /**
@@ -102,9 +130,19 @@ public record TestSpec(
         for (Nemesis one : Nemeses.parse(nemesis)) {
             var random = new SplittableRandom(seed * 31 + one.name().hashCode());
             schedule = schedule.and(
-                    conditions == Conditions.USUAL ? one.schedule(random, nodes, time) : drawnFaults(one, random));
+                    conditions == Conditions.DRAWN
+                            ? drawnFaults(one, random)
+                            : program == null ? one.schedule(random, nodes, time) : faultsOf(program, one, random));
         }
         return schedule;
+    }
+
+    /** Tests of programs are often short, so the last fault may last until the end. */
+    private Schedule faultsOf(NodeProgram tested, Nemesis nemesis, RandomGenerator random) {
+        double stretch =
+                tested.faultInterval().isZero() ? 1 : tested.faultInterval().toMillis() / USUAL_INTERVAL_MILLIS;
+        var length = Duration.ofMillis((long) (time.toMillis() / stretch)).plus(BEYOND_THE_END);
+        return nemesis.schedule(random, nodes, length).stretchedBy(stretch).until(time);
     }
 
     private Schedule drawnFaults(Nemesis nemesis, RandomGenerator random) {
@@ -125,24 +163,29 @@ public record TestSpec(
     }
 
     private String commandLine(String world, String faults) {
-        return program() + " run --world " + world + " --workload " + workload + " " + faults
+        return tester() + " run " + (program == null ? "--world " + world : program.flags()) + " --workload " + workload
+                + " " + faults
                 + " --nodes " + nodes + " --clients " + clients + " --rate " + rate + " --time " + time.toMillis()
                 + "ms --seed " + seed
                 + (conditions == Conditions.USUAL ? "" : " --conditions " + conditions);
     }
 
     /** The tester's script, as the user typed it, so that suggested commands work in the same directory. */
-    static String program() {
+    static String tester() {
         return quoted(Path.of(System.getProperty("raftkv.jepsen.program", "jepsen-lite/bin/jepsen-lite")));
     }
 
     /** Quotes a text so that a shell reads it as one word. */
     static String quoted(Path path) {
-        String text = path.toString();
+        return quoted(path.toString());
+    }
+
+    /** The same for any text. */
+    public static String quoted(String text) {
         return text.matches("[\\w./+,:@%=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
-    private static void require(boolean holds, String name, Object value, String requirement) {
+    static void require(boolean holds, String name, Object value, String requirement) {
         if (!holds) {
             throw new IllegalArgumentException(name + " is " + value + ", but must be " + requirement);
         }

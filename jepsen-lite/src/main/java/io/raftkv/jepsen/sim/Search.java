@@ -56,7 +56,7 @@ public final class Search {
      * @param within no run begins after this time
      * @param listener receives the progress after each run, by any thread but only one at a time
      */
-    Search(LongFunction<TestResult> test, long firstSeed, Duration within, Consumer<Progress> listener) {
+    public Search(LongFunction<TestResult> test, long firstSeed, Duration within, Consumer<Progress> listener) {
         this.test = test;
         this.nextSeed = firstSeed;
         this.within = within;

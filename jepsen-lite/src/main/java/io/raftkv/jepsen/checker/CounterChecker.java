@@ -1,0 +1,62 @@
+package io.raftkv.jepsen.checker;
+
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.model.Arguments;
+import io.raftkv.jepsen.model.UnsuitableEventException;
+import java.math.BigInteger;
+
+/**
+ * Checks a counter whose copies may lag behind. The last {@code final-read} of each node, whose key is the node's name, must
+ * be the sum of all acknowledged {@code add}s and of some of those with an unknown outcome.
+ */
+public final class CounterChecker implements Checker {
+
+    /** Keeps the set of possible sums small. */
+    private static final int MAX_DELTA = 1_000;
+
+    @Override
+    public String name() {
+        return "counter";
+    }
+
+    @Override
+    public Verdict check(History history) throws UnsuitableEventException {
+        long least = 0;
+        long acknowledged = 0;
+        // Bit i says whether the sum can be least + i.
+        BigInteger possible = BigInteger.ONE;
+        for (Operation add : history.operations()) {
+            if (!add.invocation().function().equals("add") || add.outcome() == EventType.FAIL) {
+                continue;
+            }
+            if (!(add.invocation().value() instanceof Long delta) || delta > MAX_DELTA || delta < -MAX_DELTA) {
+                throw new Arguments(add).wrongArgument("a whole number from -" + MAX_DELTA + " to " + MAX_DELTA);
+            }
+            if (add.outcome() == EventType.OK) {
+                acknowledged++;
+                least += delta;
+            } else {
+                least += Math.min(delta, 0);
+                possible = possible.or(possible.shiftLeft(Math.abs(delta.intValue())));
+            }
+        }
+        long most = least + possible.bitLength() - 1;
+        var finalReads = Answered.finalReads(Answered.in(history));
+        for (Answered read : finalReads) {
+            long value = read.answer(Long.class, "a whole number");
+            if (value < least || value > most || !possible.testBit((int) (value - least))) {
+                String what = read.key() + " has " + value + " at the end, but the additions give "
+                        + (least == most ? least : "one of the sums from " + least + " to " + most);
+                return Explanations.violation("wrong sum", what, read.operation());
+            }
+        }
+        if (acknowledged == 0 || finalReads.isEmpty()) {
+            return new Verdict.Unknown(
+                    acknowledged == 0 ? "no addition was acknowledged" : "no final read was answered");
+        }
+        return new Verdict.Valid(
+                finalReads.size() + " nodes have counted all " + acknowledged + " acknowledged additions");
+    }
+}

@@ -1,0 +1,92 @@
+package io.raftkv.jepsen.checker;
+
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.history.PlainJson;
+import io.raftkv.jepsen.model.UnsuitableEventException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a set whose copies may lag behind. Each element is added once, with {@code add}. No {@code read} may show an element
+ * that was not added, and the last {@code final-read} of each node, whose key is the node's name, must show all that were
+ * acknowledged. It also measures how long reads kept missing an element.
+ */
+public final class EventualSetChecker implements Checker {
+
+    @Override
+    public String name() {
+        return "eventual set";
+    }
+
+    @Override
+    public Verdict check(History history) throws UnsuitableEventException {
+        var additions = new HashMap<@Nullable Object, Operation>();
+        history.operations().stream()
+                .filter(operation -> operation.invocation().function().equals("add"))
+                .forEach(add -> additions.put(add.invocation().value(), add));
+        var answered = Answered.in(history);
+        var acknowledged = answered.stream().filter(add -> add.is("add")).toList();
+        long[] missedFor = new long[acknowledged.size()];
+        for (Answered read : answered) {
+            if (read.is("add")) {
+                continue;
+            }
+            var seen = elements(read);
+            for (Object element : seen) {
+                Operation add = additions.get(element);
+                if (add == null
+                        || add.outcome() == EventType.FAIL
+                        || add.invokedAt() > read.operation().completedAt()) {
+                    String what =
+                            "a read shows " + Explanations.cut(PlainJson.write(element)) + ", which was not added";
+                    return Explanations.violation("unexpected", what, read.operation());
+                }
+            }
+            for (int i = 0; i < missedFor.length; i++) {
+                long since = read.operation().invocation().timeNanos()
+                        - acknowledged.get(i).completion().timeNanos();
+                if (since > 0 && !seen.contains(acknowledged.get(i).argument())) {
+                    missedFor[i] = since;
+                }
+            }
+        }
+        return finalVerdict(acknowledged, Answered.finalReads(answered), missedFor);
+    }
+
+    private static Verdict finalVerdict(List<Answered> acknowledged, Collection<Answered> finalReads, long[] missedFor)
+            throws UnsuitableEventException {
+        for (Answered read : finalReads) {
+            var seen = elements(read);
+            var lost = acknowledged.stream()
+                    .filter(add -> !seen.contains(add.argument()))
+                    .toList();
+            if (!lost.isEmpty()) {
+                String what = read.key() + " lacks " + lost.size() + " of " + acknowledged.size()
+                        + " acknowledged elements at the end: "
+                        + Explanations.cut(
+                                lost.stream().map(Answered::argument).toList().toString());
+                return Explanations.violation("lost", what, lost.getFirst().operation(), read.operation());
+            }
+        }
+        if (acknowledged.isEmpty() || finalReads.isEmpty()) {
+            return new Verdict.Unknown(
+                    acknowledged.isEmpty() ? "no addition was acknowledged" : "no final read was answered");
+        }
+        Arrays.sort(missedFor);
+        return new Verdict.Valid(acknowledged.size() + " acknowledged elements reached " + finalReads.size()
+                + " nodes; reads missed them for " + missedFor[missedFor.length / 2] / 1_000_000
+                + " ms (median), and at most for " + missedFor[missedFor.length - 1] / 1_000_000 + " ms");
+    }
+
+    private static Set<?> elements(Answered read) throws UnsuitableEventException {
+        List<?> elements = read.answer(List.class, "a list");
+        return new HashSet<>(elements);
+    }
+}

@@ -1,0 +1,191 @@
+package io.raftkv.jepsen.checker;
+
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.history.PlainJson;
+import io.raftkv.jepsen.model.Arguments;
+import io.raftkv.jepsen.model.UnsuitableEventException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks logs whose messages have offsets, which may have gaps. Operations:
+ *
+ * <ul>
+ *   <li>{@code send} of a message that is new, to the log of its key; answers the offset
+ *   <li>{@code poll} of a map from keys to first offsets; answers a map from keys to lists of {@code [offset, message]}. A list
+ *       may end early, but skips nothing
+ *   <li>{@code commit_offsets} of a map from keys to offsets, and {@code list_committed_offsets}, which answers such a map
+ * </ul>
+ */
+public final class KafkaChecker implements Checker {
+
+    /** A message at an offset, with the operation that showed it there. */
+    private record Entry(String key, long offset, @Nullable Object message, Operation witness) {
+        @Override
+        public String toString() {
+            return "message " + Explanations.cut(PlainJson.write(message)) + " at offset " + offset + " of key "
+                    + Explanations.cut(key);
+        }
+    }
+
+    private record Sent(String key, @Nullable Object message) {}
+
+    @Override
+    public String name() {
+        return "kafka";
+    }
+
+    @Override
+    public Verdict check(History history) throws UnsuitableEventException {
+        var answered = Answered.in(history);
+        var acknowledged = new ArrayList<Entry>();
+        var polls = new LinkedHashMap<Answered, List<Entry>>();
+        for (Answered each : answered) {
+            if (each.is("send")) {
+                acknowledged.add(
+                        new Entry(each.key(), each.answer(Long.class, "an offset"), each.argument(), each.operation()));
+            } else if (each.is("poll")) {
+                polls.put(each, entries(each));
+            }
+        }
+        var polled = polls.values().stream().flatMap(List::stream).toList();
+        var logs = new HashMap<String, NavigableMap<Long, Entry>>();
+        Verdict violation =
+                place(Stream.concat(acknowledged.stream(), polled.stream()).toList(), history, logs);
+        violation = violation == null ? checkSenders(acknowledged) : violation;
+        for (var poll : polls.entrySet()) {
+            violation = violation == null ? checkPoll(poll.getKey(), poll.getValue(), logs) : violation;
+        }
+        violation = violation == null ? checkCommits(history, answered) : violation;
+        if (violation != null) {
+            return violation;
+        }
+        long seen = polled.stream()
+                .map(entry -> new Sent(entry.key(), entry.message()))
+                .distinct()
+                .count();
+        return seen == 0
+                ? new Verdict.Unknown("no poll returned a message")
+                : new Verdict.Valid(acknowledged.size() + " messages were acknowledged and " + seen
+                        + " polled; no poll skipped or reordered one");
+    }
+
+    private static List<Entry> entries(Answered poll) throws UnsuitableEventException {
+        var entries = new ArrayList<Entry>();
+        Map<?, ?> logs = poll.answer(Map.class, "a map from keys to lists");
+        for (var log : logs.entrySet()) {
+            for (Object item : log.getValue() instanceof List<?> items ? items : List.of(false)) {
+                if (!(item instanceof List<?> pair && pair.size() == 2 && pair.getFirst() instanceof Long offset)) {
+                    throw new Arguments(poll.operation()).wrongAnswer("lists of [offset, message]");
+                }
+                entries.add(new Entry(String.valueOf(log.getKey()), offset, pair.getLast(), poll.operation()));
+            }
+        }
+        return entries;
+    }
+
+    /** Fills the logs. Each message must have been sent and have one offset, and each offset one message. */
+    private static @Nullable Verdict place(
+            List<Entry> entries, History history, Map<String, NavigableMap<Long, Entry>> logs) {
+        Set<Sent> sent = history.operations().stream()
+                .filter(send -> send.invocation().function().equals("send") && send.outcome() != EventType.FAIL)
+                .map(send -> new Sent(
+                        String.valueOf(send.invocation().key()),
+                        send.invocation().value()))
+                .collect(Collectors.toSet());
+        var places = new HashMap<Sent, Entry>();
+        for (Entry entry : entries) {
+            var message = new Sent(entry.key(), entry.message());
+            if (!sent.contains(message)) {
+                return Explanations.violation("unexpected", entry + " was not sent, or refused", entry.witness());
+            }
+            Entry there =
+                    logs.computeIfAbsent(entry.key(), none -> new TreeMap<>()).putIfAbsent(entry.offset(), entry);
+            if (there != null && !Objects.equals(there.message(), entry.message())) {
+                return Explanations.violation(
+                        "inconsistent offsets",
+                        "there is both " + there + " and " + entry,
+                        there.witness(),
+                        entry.witness());
+            }
+            Entry same = places.putIfAbsent(message, entry);
+            if (same != null && same.offset() != entry.offset()) {
+                return Explanations.violation(
+                        "duplicate", same + " is also at offset " + entry.offset(), same.witness(), entry.witness());
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Verdict checkSenders(List<Entry> acknowledged) {
+        var last = new HashMap<List<Object>, Entry>();
+        for (Entry entry : acknowledged) {
+            Entry before = last.put(List.of(entry.witness().invocation().process(), entry.key()), entry);
+            if (before != null && before.offset() > entry.offset()) {
+                String what = entry + " was sent after the one at offset " + before.offset() + ", by the same client";
+                return Explanations.violation("nonmonotonic send", what, before.witness(), entry.witness());
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Verdict checkPoll(
+            Answered poll, List<Entry> entries, Map<String, NavigableMap<Long, Entry>> logs) {
+        var next = new HashMap<String, Long>();
+        for (Entry entry : entries) {
+            long from = next.getOrDefault(entry.key(), offset(poll.argument(), entry.key(), Long.MIN_VALUE));
+            if (entry.offset() < from) {
+                String what = "a poll returns " + entry + " where offset " + from + " or a later one is due";
+                return Explanations.violation("nonmonotonic poll", what, poll.operation());
+            }
+            var due = logs.getOrDefault(entry.key(), new TreeMap<>()).ceilingEntry(from);
+            if (from != Long.MIN_VALUE && due != null && due.getKey() < entry.offset()) {
+                return Explanations.violation(
+                        "skip", "a poll skips " + due.getValue(), due.getValue().witness(), poll.operation());
+            }
+            next.put(entry.key(), entry.offset() + 1);
+        }
+        return null;
+    }
+
+    /** Offset 0 may also mean that nothing is committed. */
+    private static @Nullable Verdict checkCommits(History history, List<Answered> answered)
+            throws UnsuitableEventException {
+        var highest = new HashMap<Object, Long>();
+        for (Operation commit : history.operations()) {
+            if (commit.invocation().function().equals("commit_offsets")
+                    && commit.invocation().value() instanceof Map<?, ?> offsets) {
+                offsets.keySet().forEach(key -> highest.merge(key, offset(offsets, key, 0), Math::max));
+            }
+        }
+        for (Answered list : answered) {
+            if (list.is("list_committed_offsets")) {
+                Map<?, ?> offsets = list.answer(Map.class, "a map from keys to offsets");
+                for (Object key : offsets.keySet()) {
+                    if (offset(offsets, key, 0) > highest.getOrDefault(key, 0L)) {
+                        String what = "offset " + offsets.get(key) + " of key " + Explanations.cut(String.valueOf(key))
+                                + " was never committed";
+                        return Explanations.violation("uncommitted", what, list.operation());
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private static long offset(@Nullable Object offsets, @Nullable Object key, long otherwise) {
+        return offsets instanceof Map<?, ?> map && map.get(key) instanceof Long offset ? offset : otherwise;
+    }
+}

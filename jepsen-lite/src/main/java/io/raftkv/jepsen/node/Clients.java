@@ -1,0 +1,250 @@
+package io.raftkv.jepsen.node;
+
+import static java.util.Objects.requireNonNull;
+
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.run.Operations;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.workload.Attempt;
+import io.raftkv.jepsen.workload.NotDoneException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients of a run. Each talks to one node and has one request at a time. Its turns and its requests follow from the
+ * seed alone; it skips a turn while it waits.
+ */
+final class Clients {
+
+    /** The errors that say that a request had no effect. */
+    private static final Set<Long> DEFINITE = Set.of(1L, 10L, 11L, 12L, 14L, 20L, 21L, 22L, 30L);
+
+    private static final long KEY_DOES_NOT_EXIST = 20;
+
+    /** A request that has been sent. */
+    private record Sent(Client client, Request request, long at, Consumer<EventType> then) {}
+
+    private static final class Client {
+        final Node node;
+
+        /** How far its process number moves after an unknown outcome. */
+        final int step;
+
+        int process;
+        long lastId;
+        boolean isBusy;
+        boolean hasBegun;
+
+        Client(Node node, int process, int step) {
+            this.node = node;
+            this.process = process;
+            this.step = step;
+        }
+
+        String name() {
+            return "c" + (process + 1);
+        }
+    }
+
+    private record RequestId(String client, long id) {}
+
+    private final Plan plan;
+    private final NodeWorkload workload;
+    private final Agenda agenda;
+    private final Network network;
+    private final Recorder recorder;
+    private final long timeoutNanos;
+    private final List<Client> working = new ArrayList<>();
+    private final List<Client> readers = new ArrayList<>();
+    private final Map<String, Long> lastIds = new HashMap<>();
+    private final Map<RequestId, Sent> waiting = new HashMap<>();
+    private final Map<RequestId, Long> givenUp = new HashMap<>();
+
+    /** The first of each kind of answer that came when it no longer counted, and how many there were. */
+    private final Map<String, String> firstStrays = new TreeMap<>();
+
+    private final Map<String, Integer> strays = new HashMap<>();
+
+    Clients(Plan plan, NodeWorkload workload, List<Node> nodes, Agenda agenda, Network network, Recorder recorder) {
+        this.plan = plan;
+        this.workload = workload;
+        this.agenda = agenda;
+        this.network = network;
+        this.recorder = recorder;
+        var latency = requireNonNull(plan.spec().program()).latency().mean();
+        this.timeoutNanos = workload.timeout().plus(latency.multipliedBy(10)).toNanos();
+        int clients = plan.spec().clients();
+        int round = Operations.processesPerRound(clients);
+        for (int i = 0; i < clients; i++) {
+            working.add(new Client(nodes.get(i % nodes.size()), i, round));
+        }
+        for (int i = 0; i < nodes.size(); i++) {
+            readers.add(new Client(nodes.get(i), clients + i * round, nodes.size() * round));
+        }
+    }
+
+    /** Plans the turns of all clients. */
+    void start() {
+        for (int client = 0; client < working.size(); client++) {
+            planTurn(client, 0);
+        }
+    }
+
+    private void planTurn(int number, long turn) {
+        TestSpec spec = plan.spec();
+        long interval = 1_000_000_000L * spec.clients() / spec.rate();
+        var random = new SplittableRandom(spec.seed() * 1_000_000_007L + turn * 1_009 + number).split();
+        long at = turn * interval + random.nextLong(interval);
+        if (at >= spec.time().toNanos()) {
+            return;
+        }
+        agenda.at(at, () -> {
+            var client = working.get(number);
+            if (!client.isBusy && plan.operations().include(new Operations.Start(at, number))) {
+                var request = workload.next(new NodeWorkload.Turn(number, turn * spec.clients() + number, random));
+                send(client, request, outcome -> {});
+            }
+            planTurn(number, turn + 1);
+        });
+    }
+
+    /**
+     * Sends the workload's final requests to every node. Returns the nodes that answer all of them; the list is complete when
+     * the clients are {@linkplain #areIdle idle}.
+     */
+    List<Node> readFinally() {
+        var answered = new ArrayList<Node>();
+        readers.forEach(reader ->
+                readFinally(reader, workload.finalRequests(reader.node.name()).iterator(), answered));
+        return answered;
+    }
+
+    private void readFinally(Client reader, Iterator<Request> requests, List<Node> answered) {
+        if (!requests.hasNext()) {
+            answered.add(reader.node);
+            return;
+        }
+        send(reader, requests.next(), outcome -> {
+            if (outcome == EventType.OK) {
+                readFinally(reader, requests, answered);
+            }
+        });
+    }
+
+    private void send(Client client, Request request, Consumer<EventType> then) {
+        client.hasBegun = true;
+        client.isBusy = true;
+        recorder.invoked(client.process, request);
+        var sent = new Sent(client, request, agenda.now(), then);
+        if (!client.node.isRunning()) {
+            finish(sent, null, new NotDoneException(client.node.name() + " is down"));
+            return;
+        }
+        var id = new RequestId(client.name(), ++client.lastId);
+        lastIds.put(id.client(), id.id());
+        waiting.put(id, sent);
+        network.request(
+                client.node,
+                Message.of(id.client(), client.node.name(), request.body().with("msg_id", id.id())));
+        agenda.after(timeoutNanos, () -> {
+            if (waiting.remove(id) != null) {
+                givenUp.put(id, sent.at());
+                finish(sent, null, new TimeoutException("timed out"));
+            }
+        });
+    }
+
+    /**
+     * A message has arrived at a client.
+     *
+     * @throws Breach if it is not a response to one of its requests
+     */
+    void receive(Node from, Message message) {
+        try {
+            var id = new RequestId(message.dest(), message.body().number("in_reply_to"));
+            if (id.id() < 1 || id.id() > lastIds.getOrDefault(id.client(), 0L)) {
+                throw new IllegalArgumentException(id.client() + " has sent no request with this \"msg_id\"");
+            }
+            Sent sent = waiting.remove(id);
+            if (sent == null) {
+                noteStray(from, message, givenUp.remove(id));
+            } else {
+                accept(sent, message.body());
+            }
+        } catch (IllegalArgumentException wrong) {
+            throw message.breach(from.name(), wrong.getMessage());
+        }
+    }
+
+    private void accept(Sent sent, Body answer) {
+        String success = sent.request().body().text("type") + "_ok";
+        if (answer.is(success)) {
+            finish(sent, new Attempt.Answer(sent.request().result().apply(answer)), null);
+            return;
+        }
+        if (!answer.is("error")) {
+            throw answer.wrong("type", "\"" + success + "\" or \"error\"");
+        }
+        long code = answer.number("code");
+        String text = "error " + code + (answer.fields().get("text") instanceof String t ? ": " + Breach.quote(t) : "");
+        if (code == KEY_DOES_NOT_EXIST
+                && sent.request().body().fields().containsKey("key")
+                && success.equals("read_ok")) {
+            finish(sent, new Attempt.Answer(null), null);
+        } else {
+            finish(sent, null, DEFINITE.contains(code) ? new NotDoneException(text) : new IOException(text));
+        }
+    }
+
+    private void finish(Sent sent, Attempt.@Nullable Answer answer, @Nullable Exception failure) {
+        var client = sent.client();
+        EventType outcome = recorder.completed(client.process, sent.request(), answer, failure);
+        client.isBusy = false;
+        if (outcome == EventType.INFO) {
+            client.process += client.step;
+            client.lastId = 0;
+        }
+        sent.then().accept(outcome);
+    }
+
+    /** Faults cause such answers in correct programs, too, so they are no violation. */
+    private void noteStray(Node from, Message message, @Nullable Long askedAt) {
+        String kind = askedAt == null ? "twice" : "late";
+        String how = askedAt == null
+                ? "answered a request a second time"
+                : "answered after " + (agenda.now() - askedAt) / 1_000_000 + " ms, but clients wait "
+                        + timeoutNanos / 1_000_000 + " ms";
+        strays.merge(kind, 1, Integer::sum);
+        firstStrays.putIfAbsent(
+                kind,
+                from.name() + " " + how + ", in line " + message.lineNumber() + ": " + Breach.quote(message.line()));
+    }
+
+    /** A line for the late answers and one for the repeated ones, if there were any. */
+    List<String> strays() {
+        return firstStrays.entrySet().stream()
+                .map(first ->
+                        first.getValue() + "; such answers are ignored (" + strays.get(first.getKey()) + " in all)")
+                .toList();
+    }
+
+    boolean areIdle() {
+        return waiting.isEmpty();
+    }
+
+    long neverBegun() {
+        return working.stream().filter(client -> !client.hasBegun).count();
+    }
+}

@@ -1,0 +1,83 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.checker.Checker;
+import io.raftkv.jepsen.checker.KafkaChecker;
+import io.raftkv.jepsen.run.NodeProgram;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Clients send messages to logs, poll from where they have stopped, and commit how far they have come. */
+final class KafkaWorkload implements NodeWorkload {
+
+    private final Keys keys;
+
+    /** For each client and key, the offset of the last message that it has polled. */
+    private final Map<Integer, Map<String, Long>> polled = new HashMap<>();
+
+    KafkaWorkload(NodeProgram program) {
+        keys = new Keys(program, 4, 64);
+    }
+
+    @Override
+    public Request next(Turn turn) {
+        var seen = polled.computeIfAbsent(turn.client(), none -> new HashMap<>());
+        var some = new TreeSet<>(List.of("" + keys.toRead(turn), "" + keys.toRead(turn)));
+        int kind = turn.random().nextInt(10);
+        if (kind < 4) {
+            String key = "" + keys.toWrite(turn);
+            long message = turn.number();
+            var body = Body.of("send", "key", key, "msg", message);
+            return new Request("send", key, message, body, answer -> answer.number("offset"));
+        }
+        if (kind == 4) {
+            var body = Body.of("list_committed_offsets", "keys", List.copyOf(some));
+            return new Request("list_committed_offsets", null, List.copyOf(some), body, KafkaWorkload::committed);
+        }
+        var offsets = new TreeMap<String, Long>();
+        if (kind == 5 && seen.keySet().containsAll(some)) {
+            some.forEach(key -> offsets.put(key, seen.get(key)));
+            return Request.of("commit_offsets", null, offsets, Body.of("commit_offsets", "offsets", offsets));
+        }
+        some.forEach(key -> offsets.put(key, seen.getOrDefault(key, -1L) + 1));
+        return poll(offsets, seen);
+    }
+
+    private static Request poll(Map<String, Long> offsets, Map<String, Long> seen) {
+        return new Request("poll", null, offsets, Body.of("poll", "offsets", offsets), answer -> {
+            var logs = new Body(answer.object("msgs"));
+            for (Object name : logs.fields().keySet()) {
+                String key = String.valueOf(name);
+                for (Object entry : logs.list(key)) {
+                    if (!(entry instanceof List<?> pair
+                            && pair.size() == 2
+                            && pair.getFirst() instanceof Long offset)) {
+                        throw logs.wrong(key, "pairs of an offset and a message");
+                    }
+                    seen.merge(key, offset, Math::max);
+                }
+            }
+            return logs.fields();
+        });
+    }
+
+    private static Object committed(Body answer) {
+        var offsets = new Body(answer.object("offsets"));
+        offsets.fields().keySet().forEach(key -> offsets.number(String.valueOf(key)));
+        return offsets.fields();
+    }
+
+    @Override
+    public List<Request> finalRequests(String node) {
+        return keys.latest().stream()
+                .map(key -> poll(Map.of("" + key, 0L), new HashMap<>()))
+                .toList();
+    }
+
+    @Override
+    public Checker checker() {
+        return new KafkaChecker();
+    }
+}

@@ -1,0 +1,45 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.run.NodeProgram;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * Chooses keys from a window that moves on, so that no key gets a history that is too long to check. Some reads go back to
+ * earlier keys, whose values a fault may have destroyed since.
+ */
+final class Keys {
+
+    private static final int LOOK_BACK = 20;
+    private static final int READS_PER_LOOK_BACK = 4;
+
+    private final int count;
+    private final int turnsPerKey;
+    private long highest;
+
+    /** Takes the values that {@code program} leaves open from the other arguments. */
+    Keys(NodeProgram program, int usualCount, int usualTurnsPerKey) {
+        this.count = program.keyCount() > 0 ? program.keyCount() : usualCount;
+        this.turnsPerKey = program.maxWritesPerKey() > 0 ? program.maxWritesPerKey() : usualTurnsPerKey;
+    }
+
+    long toWrite(NodeWorkload.Turn turn) {
+        long key = turn.number() / turnsPerKey + turn.random().nextInt(count);
+        highest = Math.max(highest, key);
+        return key;
+    }
+
+    long toRead(NodeWorkload.Turn turn) {
+        long first = turn.number() / turnsPerKey;
+        return turn.random().nextInt(READS_PER_LOOK_BACK) == 0
+                ? turn.random().nextLong(Math.max(0, first - LOOK_BACK), first + 1)
+                : first + turn.random().nextInt(count);
+    }
+
+    /** The keys that were written last. */
+    List<Long> latest() {
+        return LongStream.rangeClosed(Math.max(0, highest - count - LOOK_BACK), highest)
+                .boxed()
+                .toList();
+    }
+}

@@ -1,0 +1,276 @@
+package io.raftkv.jepsen.node;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node, through all its starts: its process, its introduction and its clock. A delivery returns when the node has said
+ * all that it has to say, if there is a way to know that.
+ */
+final class Node {
+
+    /** Sends {@code init} and {@code topology}. */
+    static final String OPERATOR = "c0";
+
+    static final String CLOCK = "clock";
+
+    private static final long LONGEST_TICK_MILLIS = 60_000;
+
+    /** A node that works this long on one message may never rest, and is no longer waited for. */
+    private static final long LONGEST_WORK_NANOS = 1_000_000_000;
+
+    /** Most answers come within this time, which is shorter than a sleep. */
+    private static final long YIELD_NANOS = 300_000;
+
+    private static final long SLEEP_NANOS = 100_000;
+
+    /** What a node needs from its run. */
+    interface Surroundings {
+        Agenda agenda();
+
+        /** The command that starts the node for the given time, counted from 0. */
+        ProcessBuilder command(Node node, int start);
+
+        /** The requests that a node gets after each start: {@code init}, and any others. */
+        List<Body> introduction(Node node);
+
+        /** How long a node may take for one of these, or for a tick. */
+        Duration patience();
+
+        /** Passes on a message that the node has printed. */
+        void send(Node node, Message message);
+
+        Timing timing();
+
+        /** The node has turned out to need at least this timing. */
+        void need(Timing timing);
+    }
+
+    private final long id;
+    private final Surroundings run;
+
+    /** Messages that arrived during a pause. */
+    private final List<Message> held = new ArrayList<>();
+
+    private volatile @Nullable NodeProcess process;
+    private int starts;
+    private boolean isStarting;
+    private boolean isPaused;
+
+    /** The time between two ticks; 0 if the node wants none. */
+    private long tickNanos;
+
+    private long lastRequest;
+    private @Nullable Message answer;
+
+    Node(long id, Surroundings run) {
+        this.id = id;
+        this.run = run;
+    }
+
+    long id() {
+        return id;
+    }
+
+    String name() {
+        return "n" + id;
+    }
+
+    boolean isRunning() {
+        return process != null;
+    }
+
+    /** Whether the run waits for this node to answer its introduction. */
+    boolean isStarting() {
+        return isStarting;
+    }
+
+    /** Starts the process. Several can start at the same time; {@link #introduce} must follow. */
+    void start() {
+        process = new NodeProcess(name(), run.command(this, starts++));
+        isPaused = false;
+        tickNanos = 0;
+    }
+
+    void introduce() {
+        isStarting = true;
+        for (Body request : run.introduction(this)) {
+            Message reply = ask("", OPERATOR, request);
+            if (request.is("init") && reply.body().fields().get("tick_ms") != null) {
+                tickNanos = tickNanos(reply);
+            }
+        }
+        requireNonNull(process).findChildren();
+        if (tickNanos > 0) {
+            keepTicking(requireNonNull(process));
+        } else {
+            run.need(NodeProcess.canSeeSleep() ? Timing.IN_STEP : Timing.REAL);
+            awaitSleep();
+        }
+        isStarting = false;
+    }
+
+    private long tickNanos(Message reply) {
+        if (reply.body().fields().get("tick_ms") instanceof Long millis
+                && millis > 0
+                && millis <= LONGEST_TICK_MILLIS) {
+            return millis * 1_000_000;
+        }
+        throw reply.breach(name(), "expected an integer from 1 to " + LONGEST_TICK_MILLIS + " in \"tick_ms\"");
+    }
+
+    private void keepTicking(NodeProcess ticked) {
+        if (ticked.equals(process)) {
+            if (!isPaused) {
+                tick("");
+            }
+            run.agenda().after(tickNanos, () -> keepTicking(ticked));
+        }
+    }
+
+    private void tick(String before) {
+        ask(before, CLOCK, Body.of("tick", "now", run.agenda().now() / 1_000_000));
+    }
+
+    /** Sends a request, after the lines {@code before}, and waits for its answer. */
+    private Message ask(String before, String sender, Body request) {
+        var running = requireNonNull(process);
+        var type = request.text("type");
+        answer = null;
+        running.write(
+                before
+                        + Message.of(sender, name(), request.with("msg_id", ++lastRequest))
+                                .line(),
+                tickNanos > 0);
+        long begun = System.nanoTime();
+        Message reply;
+        while ((reply = answer) == null) {
+            if (System.nanoTime() - begun > run.patience().toNanos()) {
+                throw silence(type, running.unfinishedLine());
+            }
+            if (!running.read(this::printed)) {
+                rest(begun);
+            }
+        }
+        if (!reply.body().is(type + "_ok")) {
+            throw reply.breach(name(), "expected the type \"" + type + "_ok\"");
+        }
+        return reply;
+    }
+
+    private Breach silence(String type, String unfinished) {
+        return new Breach(
+                name(),
+                "silent",
+                "did not answer " + type + " within " + run.patience().toMillis() / 1e3 + " s; "
+                        + (unfinished.isEmpty()
+                                ? "expected " + type + "_ok; flush standard output after each message"
+                                : "it printed " + Breach.quote(unfinished) + " without ending the line"));
+    }
+
+    private static void rest(long waitingSince) {
+        if (System.nanoTime() - waitingSince < YIELD_NANOS) {
+            Thread.yield();
+        } else {
+            LockSupport.parkNanos(SLEEP_NANOS);
+        }
+    }
+
+    private void printed(Message message) {
+        if (!message.dest().equals(OPERATOR) && !message.dest().equals(CLOCK)) {
+            run.send(this, message);
+            return;
+        }
+        if (!(message.body().fields().get("in_reply_to") instanceof Long request) || request > lastRequest) {
+            throw message.breach(name(), "expected the request's \"msg_id\", " + lastRequest + ", in \"in_reply_to\"");
+        }
+        if (request == lastRequest && answer == null) {
+            answer = message;
+        }
+    }
+
+    /** Gives a message to the node, which must be running. */
+    void deliver(Message message) {
+        if (isPaused) {
+            held.add(message);
+        } else if (tickNanos > 0) {
+            tick(message.line() + "\n");
+        } else {
+            requireNonNull(process).write(message.line(), false);
+            awaitSleep();
+        }
+    }
+
+    /** Gives an answer to a node that is starting, and may be waiting for it. */
+    void deliverAtOnce(Message message) {
+        requireNonNull(process).write(message.line(), false);
+    }
+
+    /** One look is not enough, because a thread that has been looked at may be woken by the next one. */
+    private void awaitSleep() {
+        var running = requireNonNull(process);
+        long begun = System.nanoTime();
+        int quietLooks = 0;
+        while (quietLooks < 2 && run.timing() != Timing.REAL) {
+            boolean isAsleep = running.isAsleep();
+            quietLooks = !running.read(this::printed) && isAsleep ? quietLooks + 1 : 0;
+            if (System.nanoTime() - begun > LONGEST_WORK_NANOS) {
+                run.need(Timing.REAL);
+            } else if (!isAsleep) {
+                rest(begun);
+            }
+        }
+    }
+
+    /** Passes on what the node has printed without being asked. */
+    void listen() {
+        var running = process;
+        if (running != null && running.read(this::printed)) {
+            run.need(Timing.REAL);
+        }
+    }
+
+    void pause() {
+        if (process != null && !isPaused) {
+            isPaused = true;
+            signal("STOP");
+        }
+    }
+
+    void resume() {
+        if (isPaused) {
+            isPaused = false;
+            signal("CONT");
+            var waiting = List.copyOf(held);
+            held.clear();
+            waiting.forEach(this::deliver);
+        }
+    }
+
+    /** A node that gets ticks stands still without them. */
+    private void signal(String signal) {
+        if (tickNanos == 0) {
+            requireNonNull(process).signal(signal);
+        }
+    }
+
+    void kill() {
+        abort();
+        process = null;
+        isPaused = false;
+        held.clear();
+    }
+
+    /** Ends the process. Any thread may call it. */
+    void abort() {
+        var running = process;
+        if (running != null) {
+            running.kill();
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.report.MessageRow;
+import io.raftkv.raft.sim.Cluster;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Link;
+import io.raftkv.raft.sim.LinkConditions;
+import io.raftkv.raft.sim.Target;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The faults that are in force. Each lasts until its own nemesis heals it.
+ *
+ * <p>The tester cannot know who leads. Where a fault asks for the leaders, it takes the node that has sent the most messages
+ * to others lately.
+ */
+final class NodeFaults implements Cluster {
+
+    /** The nemeses that a search draws from. */
+    static final List<String> OF_NETWORK = List.of(
+            "partition-one",
+            "partition-half",
+            "majorities-ring",
+            "bridge",
+            "one-way",
+            "primaries",
+            "flapping",
+            "slow-link",
+            "late-messages",
+            "lossy-link",
+            "reorder",
+            "duplicate",
+            "pause");
+
+    static final List<String> OF_KILLS = List.of("kill", "restart", "rolling-restart", "kill-all");
+
+    /** How many of the last messages decide who leads, for each node. */
+    private static final int LATELY = 16;
+
+    /** Links that are cut; if {@code everyNanos} is positive, only every other period of that length. */
+    private record Cut(Set<Link> links, long since, long everyNanos) {}
+
+    private final Agenda agenda;
+    private final List<Node> nodes;
+    private final Consumer<MessageRow> picture;
+    private final Map<String, Cut> cuts = new LinkedHashMap<>();
+    private final Map<String, List<Fault>> badLinks = new LinkedHashMap<>();
+    private final Deque<Long> senders = new ArrayDeque<>();
+    private final Set<String> struck = new HashSet<>();
+
+    NodeFaults(Agenda agenda, List<Node> nodes, Consumer<MessageRow> picture) {
+        this.agenda = agenda;
+        this.nodes = nodes;
+        this.picture = picture;
+    }
+
+    static boolean isPossible(Fault fault) {
+        return fault instanceof Fault.Kill
+                || fault instanceof Fault.Restart
+                || fault instanceof Fault.Pause
+                || fault instanceof Fault.Resume
+                || fault instanceof Fault.Partition
+                || fault instanceof Fault.Flapping
+                || fault instanceof Fault.HealNetwork
+                || (fault instanceof Fault.Links(var all) && all.bytesPerSecond() == LinkConditions.UNLIMITED)
+                || (fault instanceof Fault.OneLink one
+                        && one.conditions().bytesPerSecond() == LinkConditions.UNLIMITED);
+    }
+
+    @Override
+    public List<Long> ids() {
+        return nodes.stream().map(Node::id).toList();
+    }
+
+    @Override
+    public List<Long> leaders() {
+        return nodes.stream()
+                .filter(Node::isRunning)
+                .map(Node::id)
+                .max(Comparator.comparingInt(id -> Collections.frequency(senders, id)))
+                .stream()
+                .toList();
+    }
+
+    void noteSent(Node from) {
+        senders.addLast(from.id());
+        if (senders.size() > LATELY * nodes.size()) {
+            senders.removeFirst();
+        }
+    }
+
+    /** Carries out a step whose fault {@linkplain #isPossible is possible}. */
+    void inject(Step step) {
+        String nemesis = step.nemesis();
+        switch (step.fault()) {
+            case Fault.Kill(var target) -> strike(nemesis, target, Node::kill, "killed", MessageRow.Change.STOPS);
+            case Fault.Pause(var target) -> strike(nemesis, target, Node::pause, "paused", MessageRow.Change.NONE);
+            case Fault.Restart(var target) -> restart(select(target));
+            case Fault.Resume(var target) -> {
+                note(0, step.fault().text(), MessageRow.Change.NONE);
+                select(target).forEach(Node::resume);
+            }
+            case Fault.Partition(var kind, var order) -> cut(nemesis, kind.cut(this, order), 0);
+            case Fault.Flapping(var every, var kind, var order) -> cut(nemesis, kind.cut(this, order), every.toNanos());
+            case Fault.HealNetwork() -> {
+                note(0, nemesis + " ends", MessageRow.Change.NONE);
+                cuts.remove(nemesis);
+                badLinks.remove(nemesis);
+            }
+            default -> {
+                note(0, nemesis + " begins", MessageRow.Change.NONE);
+                badLinks.computeIfAbsent(nemesis, none -> new ArrayList<>()).add(step.fault());
+                struck.add(nemesis);
+            }
+        }
+    }
+
+    private List<Node> select(Target target) {
+        return target.in(this).stream().map(id -> nodes.get(id.intValue() - 1)).toList();
+    }
+
+    private void strike(String nemesis, Target target, Consumer<Node> fault, String what, MessageRow.Change change) {
+        for (Node node : select(target)) {
+            if (node.isRunning()) {
+                note(node.id(), node.name() + " is " + what, change);
+                fault.accept(node);
+                struck.add(nemesis);
+            }
+        }
+    }
+
+    /** Starts those that do not run. */
+    void restart(List<Node> chosen) {
+        var down = chosen.stream().filter(node -> !node.isRunning()).toList();
+        down.forEach(Node::start);
+        for (Node node : down) {
+            note(node.id(), node.name() + " starts", MessageRow.Change.STARTS);
+            node.introduce();
+        }
+    }
+
+    private void cut(String nemesis, Set<Link> links, long everyNanos) {
+        note(0, nemesis + " begins", MessageRow.Change.NONE);
+        cuts.put(nemesis, new Cut(links, agenda.now(), everyNanos));
+        if (!links.isEmpty()) {
+            struck.add(nemesis);
+        }
+    }
+
+    private void note(long node, String text, MessageRow.Change change) {
+        picture.accept(new MessageRow.Note(agenda.now(), node, text, change));
+    }
+
+    void healAll() {
+        note(0, "all faults are healed", MessageRow.Change.NONE);
+        cuts.clear();
+        badLinks.clear();
+        nodes.forEach(Node::resume);
+        restart(nodes);
+    }
+
+    boolean hasStruck(String nemesis) {
+        return struck.contains(nemesis);
+    }
+
+    boolean isCut(Link link) {
+        return cuts.values().stream()
+                .anyMatch(cut -> cut.links().contains(link)
+                        && (cut.everyNanos() == 0 || (agenda.now() - cut.since()) / cut.everyNanos() % 2 == 0));
+    }
+
+    /** All that makes a link worse. A node's messages to itself use no link. */
+    List<LinkConditions> conditions(Link link) {
+        var all = new ArrayList<LinkConditions>();
+        for (List<Fault> faults : badLinks.values()) {
+            for (Fault fault : faults) {
+                if (fault instanceof Fault.Links(var conditions)) {
+                    all.add(conditions);
+                } else if (fault instanceof Fault.OneLink(var one, var conditions) && one.equals(link)) {
+                    all.add(conditions);
+                }
+            }
+        }
+        return link.from() == link.to() ? List.of() : all;
+    }
+}

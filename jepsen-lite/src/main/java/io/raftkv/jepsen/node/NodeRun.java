@@ -1,0 +1,259 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.model.UnsuitableEventException;
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.report.MessageRow;
+import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.run.Operations;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.TestResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** One run: the nodes start, clients work while faults happen, everything is healed, and the nodes are asked a last time. */
+final class NodeRun implements Node.Surroundings {
+
+    private static final long SECOND = 1_000_000_000;
+
+    /** How long nodes may take after the last fault to agree, and to serve again. */
+    private static final Duration TO_CONVERGE = Duration.ofSeconds(10);
+
+    private static final Duration TO_RECOVER = Duration.ofSeconds(30);
+
+    /** How much longer that is for each unit of latency. */
+    private static final int HOPS = 100;
+
+    private static final int LINES_OF_LOG = 10;
+
+    private final Plan plan;
+    private final NodeProgram program;
+    private final NodeWorld world;
+    private final NodeWorkload workload;
+    private final Agenda agenda = new Agenda();
+    private final Recorder recorder = new Recorder(agenda::now);
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+    private final NodeFaults faults;
+    private final Network network;
+    private final Clients clients;
+    private final Workplace workplace;
+
+    private Timing timing = Timing.VIRTUAL;
+    private long reportedAt = System.nanoTime();
+
+    NodeRun(Plan plan, NodeProgram program, NodeWorld world) {
+        this.plan = plan;
+        this.program = program;
+        this.world = world;
+        this.workload = NodeWorkloads.create(plan.spec(), program);
+        for (long id = 1; id <= plan.spec().nodes(); id++) {
+            nodes.add(new Node(id, this));
+        }
+        this.faults = new NodeFaults(agenda, nodes, this::draw);
+        this.network = new Network(agenda, nodes, program.latency(), plan.spec().seed(), faults);
+        this.clients = new Clients(plan, workload, nodes, agenda, network, recorder);
+        this.workplace = new Workplace(program.command(), nodes);
+    }
+
+    private void draw(MessageRow row) {
+        network.add(row);
+    }
+
+    NodeResult run() {
+        var findings = new ArrayList<TestResult.Finding>();
+        Map<String, String> logs;
+        try (workplace) {
+            try {
+                work();
+                var recovery = recover();
+                nodes.forEach(Node::listen);
+                findings.addAll(judge(recovery));
+            } catch (Breach breach) {
+                findings.add(new TestResult.Finding("protocol", verdict(breach)));
+            }
+            logs = workplace.logs();
+        }
+        var result = new TestResult(plan.spec(), plan.schedule(), recorder.history(), findings);
+        var names = LongStream.rangeClosed(1, nodes.size() + 2L)
+                .mapToObj(network::nameOf)
+                .toList();
+        return new NodeResult(result, timing, clients.strays(), network.rows(), names, logs);
+    }
+
+    private void work() {
+        faults.restart(nodes);
+        for (Step step : plan.schedule().steps()) {
+            agenda.at(step.at().toNanos(), () -> {
+                recorder.fault(step);
+                faults.inject(step);
+            });
+        }
+        clients.start();
+        everySecond();
+        pass(plan.spec().time().toNanos());
+    }
+
+    private void everySecond() {
+        workplace.checkLogs();
+        if (System.nanoTime() - reportedAt >= 10 * SECOND
+                && agenda.now() < plan.spec().time().toNanos()) {
+            reportedAt = System.nanoTime();
+            world.progress()
+                    .accept("seed " + plan.spec().seed() + ": " + agenda.now() / SECOND + " s of "
+                            + plan.spec().time().toSeconds() + " s");
+        }
+        agenda.after(SECOND, this::everySecond);
+    }
+
+    private void pass(long nanos) {
+        var isOver = new AtomicBoolean();
+        agenda.after(nanos, () -> isOver.set(true));
+        runUntil(isOver::get);
+    }
+
+    private void runUntil(BooleanSupplier isDone) {
+        agenda.runUntil(
+                isDone,
+                () -> timing == Timing.REAL || (timing == Timing.IN_STEP && !world.hurries()),
+                () -> nodes.forEach(Node::listen));
+    }
+
+    /** Heals all faults, and repeats the final requests until their answers settle the matter or the time is up. */
+    private Verdict recover() {
+        recorder.healed();
+        faults.healAll();
+        runUntil(clients::areIdle);
+        long begun = agenda.now();
+        Duration allowed = (workload.converges() ? TO_CONVERGE : TO_RECOVER)
+                .plus(program.latency().mean().multipliedBy(HOPS));
+        while (true) {
+            boolean isLast = agenda.now() - begun >= allowed.toNanos();
+            List<Node> answered = clients.readFinally();
+            runUntil(clients::areIdle);
+            boolean serves = workload.converges() ? answered.size() == nodes.size() : !answered.isEmpty();
+            if (serves && (isLast || !workload.converges() || !(checked() instanceof Verdict.Invalid))) {
+                return new Verdict.Valid(answered.size() + " of " + nodes.size() + " nodes answered at the end");
+            }
+            if (isLast) {
+                return new Verdict.Invalid(nodes.stream()
+                                .filter(node -> !answered.contains(node))
+                                .map(Node::name)
+                                .collect(Collectors.joining(", "))
+                        + " did not answer the final requests with success, "
+                        + allowed.toMillis() / 1e3 + " s after all faults were healed");
+            }
+            pass(SECOND);
+        }
+    }
+
+    private Verdict checked() {
+        try {
+            return workload.checker().check(recorder.history());
+        } catch (UnsuitableEventException wrong) {
+            return new Verdict.Invalid(
+                    "an answer does not fit the workload: " + wrong.expected(), Set.of("malformed"), List.of((int)
+                            wrong.event()));
+        }
+    }
+
+    private List<TestResult.Finding> judge(Verdict recovery) {
+        History history = recorder.history();
+        var findings = new ArrayList<TestResult.Finding>();
+        findings.add(new TestResult.Finding(
+                "test",
+                Examination.both(
+                        Examination.happened(history, plan.schedule(), faults::hasStruck),
+                        Examination.asPlanned(plan, clients.neverBegun()))));
+        long operations =
+                Math.max(1, Operations.begunIn(history, plan.spec().clients()).size());
+        findings.add(new TestResult.Finding(
+                "protocol",
+                new Verdict.Valid(String.format(
+                        Locale.ROOT,
+                        "the nodes sent each other %d messages, %.1f for each operation",
+                        network.betweenNodes(),
+                        (double) network.betweenNodes() / operations))));
+        findings.add(new TestResult.Finding("recovery", recovery));
+        if (program.availability() > 0) {
+            findings.add(new TestResult.Finding("availability", availability(history)));
+        }
+        findings.add(new TestResult.Finding(workload.checker().name(), checked()));
+        return findings;
+    }
+
+    private Verdict availability(History history) {
+        var operations = history.operations();
+        long ok = operations.stream()
+                .filter(operation -> operation.outcome() == EventType.OK)
+                .count();
+        String text = ok + " of " + operations.size() + " operations succeeded";
+        return ok >= program.availability() * operations.size()
+                ? new Verdict.Valid(text)
+                : new Verdict.Invalid(text + ", less than --availability " + program.availability());
+    }
+
+    private Verdict verdict(Breach breach) {
+        var lines = workplace.logs().getOrDefault(breach.node(), "").lines().toList();
+        String log = lines.subList(Math.max(0, lines.size() - LINES_OF_LOG), lines.size()).stream()
+                .map(line -> "\n  " + breach.node() + " logged: " + Breach.quote(line.replace("\t", "    ")))
+                .collect(Collectors.joining());
+        return new Verdict.Invalid(breach.getMessage() + log, Set.of(breach.kind()), List.of());
+    }
+
+    @Override
+    public Agenda agenda() {
+        return agenda;
+    }
+
+    @Override
+    public ProcessBuilder command(Node node, int start) {
+        var random = new SplittableRandom(plan.spec().seed() * 1_000_003 + start * 1_009L + node.id()).split();
+        return workplace.command(node, random.nextInt(1, Integer.MAX_VALUE));
+    }
+
+    @Override
+    public List<Body> introduction(Node node) {
+        var init = Body.of(
+                "init",
+                "node_id",
+                node.name(),
+                "node_ids",
+                nodes.stream().map(Node::name).toList());
+        return Stream.concat(Stream.of(init), workload.introduction().stream()).toList();
+    }
+
+    @Override
+    public Duration patience() {
+        return world.patience();
+    }
+
+    @Override
+    public void send(Node node, Message message) {
+        network.send(node, message, clients::receive);
+    }
+
+    @Override
+    public Timing timing() {
+        return timing;
+    }
+
+    @Override
+    public void need(Timing needed) {
+        timing = needed.compareTo(timing) > 0 ? needed : timing;
+    }
+}

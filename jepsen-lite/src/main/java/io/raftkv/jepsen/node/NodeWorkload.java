@@ -1,0 +1,41 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.checker.Checker;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** What the clients of programs ask, and how the answers are judged. An object is for one run. */
+interface NodeWorkload {
+
+    /**
+     * A client's turn to make a request.
+     *
+     * @param client its number, from 0
+     * @param number counts the turns of all clients from 0, roughly in the order of time. No two turns have the same
+     * @param random for this turn alone
+     */
+    record Turn(int client, long number, RandomGenerator random) {}
+
+    Request next(Turn turn);
+
+    /** What a node is asked after all faults are healed. */
+    List<Request> finalRequests(String node);
+
+    Checker checker();
+
+    /** Whether nodes may lag behind for a while, so that all must answer the final requests, and may be asked again. */
+    default boolean converges() {
+        return false;
+    }
+
+    /** The requests that each node gets after {@code init}. */
+    default List<Body> introduction() {
+        return List.of();
+    }
+
+    /** How long a client waits for an answer, if messages take no time. */
+    default Duration timeout() {
+        return Duration.ofSeconds(5);
+    }
+}

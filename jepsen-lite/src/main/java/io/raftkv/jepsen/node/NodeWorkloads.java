@@ -1,0 +1,296 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.checker.AppendChecker;
+import io.raftkv.jepsen.checker.Checker;
+import io.raftkv.jepsen.checker.CounterChecker;
+import io.raftkv.jepsen.checker.EchoChecker;
+import io.raftkv.jepsen.checker.EventualSetChecker;
+import io.raftkv.jepsen.checker.Limits;
+import io.raftkv.jepsen.checker.LinearizabilityChecker;
+import io.raftkv.jepsen.checker.UniqueIdsChecker;
+import io.raftkv.jepsen.history.PlainJson;
+import io.raftkv.jepsen.model.CasRegisterModel;
+import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.run.TestSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The workloads for programs, with Maelstrom's names and messages. */
+public final class NodeWorkloads {
+
+    private record Entry(String name, String description, BiFunction<TestSpec, NodeProgram, NodeWorkload> maker) {}
+
+    private static final List<Entry> ALL = List.of(
+            new Entry("echo", "each text comes back", (spec, program) -> new Echo()),
+            new Entry("unique-ids", "no id is generated twice", (spec, program) -> new UniqueIds()),
+            new Entry("broadcast", "every acknowledged message reaches all nodes", Spreading::broadcast),
+            new Entry("g-set", "every acknowledged element reaches all nodes", (spec, program) -> Spreading.set()),
+            new Entry("g-counter", "all nodes end with the sum of the additions", (spec, program) -> new Counter(0)),
+            new Entry("pn-counter", "the same with subtractions", (spec, program) -> new Counter(-5)),
+            new Entry("lin-kv", "read, write and cas are linearizable", (spec, program) -> new Registers(program)),
+            new Entry(
+                    "txn-list-append",
+                    "transactions on lists keep a consistency model",
+                    (spec, program) -> new Transactions("append", program, new AppendChecker(program.consistency()))),
+            new Entry(
+                    "txn-rw-register",
+                    "transactions on registers keep a consistency model",
+                    (spec, program) ->
+                            new Transactions("w", program, AppendChecker.ofRegisters(program.consistency()))),
+            new Entry(
+                    "kafka",
+                    "logs with offsets lose, skip and reorder nothing",
+                    (spec, program) -> new KafkaWorkload(program)));
+
+    private NodeWorkloads() {}
+
+    /** The names, each with one line about what must hold. */
+    public static Map<String, String> descriptions() {
+        var all = new LinkedHashMap<String, String>();
+        ALL.forEach(entry -> all.put(entry.name(), entry.description()));
+        return all;
+    }
+
+    /** @throws IllegalArgumentException if there is no such workload */
+    static NodeWorkload create(TestSpec spec, NodeProgram program) {
+        return ALL.stream()
+                .filter(entry -> entry.name().equals(spec.workload()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "there is no workload '" + spec.workload() + "' for programs, only "
+                                + String.join(", ", descriptions().keySet())))
+                .maker()
+                .apply(spec, program);
+    }
+
+    private static final class Echo implements NodeWorkload {
+        @Override
+        public Request next(Turn turn) {
+            return echo("Please echo " + turn.number());
+        }
+
+        private static Request echo(String text) {
+            return new Request("echo", null, text, Body.of("echo", "echo", text), answer -> answer.value("echo"));
+        }
+
+        @Override
+        public List<Request> finalRequests(String node) {
+            return List.of(echo("Goodbye, " + node));
+        }
+
+        @Override
+        public Checker checker() {
+            return new EchoChecker();
+        }
+    }
+
+    private static final class UniqueIds implements NodeWorkload {
+        private static final Request GENERATE =
+                new Request("generate", null, null, Body.of("generate"), answer -> answer.value("id"));
+
+        @Override
+        public Request next(Turn turn) {
+            return GENERATE;
+        }
+
+        @Override
+        public List<Request> finalRequests(String node) {
+            return List.of(GENERATE);
+        }
+
+        @Override
+        public Checker checker() {
+            return new UniqueIdsChecker();
+        }
+    }
+
+    /** Adds elements with requests of {@code type}, and reads all of them from the field {@code all}. */
+    private record Spreading(String type, String element, String all, List<Body> introduction) implements NodeWorkload {
+
+        static Spreading set() {
+            return new Spreading("add", "element", "value", List.of());
+        }
+
+        static Spreading broadcast(TestSpec spec, NodeProgram program) {
+            var neighbours = new HashMap<String, List<String>>();
+            for (int node = 0; node < spec.nodes(); node++) {
+                var others = program.topology().neighbours(node, spec.nodes());
+                neighbours.put(
+                        "n" + (node + 1),
+                        others.stream().map(other -> "n" + (other + 1)).toList());
+            }
+            var topology = Body.of("topology", "topology", neighbours);
+            return new Spreading("broadcast", "message", "messages", List.of(topology));
+        }
+
+        /** Reads get longer with each addition, so they become rarer in a long run. */
+        @Override
+        public Request next(Turn turn) {
+            long age = turn.number() / 2_000;
+            return turn.random().nextLong(2 + age * age) == 0
+                    ? read("read", null)
+                    : Request.of("add", null, turn.number(), Body.of(type, element, turn.number()));
+        }
+
+        private Request read(String function, @Nullable String node) {
+            return new Request(function, node, null, Body.of("read"), answer -> answer.list(all));
+        }
+
+        @Override
+        public List<Request> finalRequests(String node) {
+            return List.of(read("final-read", node));
+        }
+
+        @Override
+        public Checker checker() {
+            return new EventualSetChecker();
+        }
+
+        @Override
+        public boolean converges() {
+            return true;
+        }
+    }
+
+    private record Counter(long leastDelta) implements NodeWorkload {
+        @Override
+        public Request next(Turn turn) {
+            long delta = turn.random().nextLong(leastDelta, 5);
+            return turn.random().nextBoolean()
+                    ? read("read", null)
+                    : Request.of("add", null, delta, Body.of("add", "delta", delta));
+        }
+
+        private static Request read(String function, @Nullable String node) {
+            return new Request(function, node, null, Body.of("read"), answer -> answer.number("value"));
+        }
+
+        @Override
+        public List<Request> finalRequests(String node) {
+            return List.of(read("final-read", node));
+        }
+
+        @Override
+        public Checker checker() {
+            return new CounterChecker();
+        }
+
+        @Override
+        public boolean converges() {
+            return true;
+        }
+    }
+
+    private static final class Registers implements NodeWorkload {
+        private static final long VALUES = 5;
+
+        private final Keys keys;
+
+        Registers(NodeProgram program) {
+            keys = new Keys(program, 3, 100);
+        }
+
+        @Override
+        public Request next(Turn turn) {
+            long from = turn.random().nextLong(VALUES);
+            long to = turn.random().nextLong(VALUES);
+            int kind = turn.random().nextInt(5);
+            if (kind < 2) {
+                return read(keys.toRead(turn));
+            }
+            long key = keys.toWrite(turn);
+            return kind < 4
+                    ? Request.of("write", "" + key, to, Body.of("write", "key", key, "value", to))
+                    : Request.of(
+                            "cas", "" + key, List.of(from, to), Body.of("cas", "key", key, "from", from, "to", to));
+        }
+
+        private static Request read(long key) {
+            return new Request("read", "" + key, null, Body.of("read", "key", key), answer -> answer.value("value"));
+        }
+
+        @Override
+        public List<Request> finalRequests(String node) {
+            return keys.latest().stream().map(Registers::read).toList();
+        }
+
+        @Override
+        public Checker checker() {
+            return new LinearizabilityChecker(new CasRegisterModel(), Limits.usual());
+        }
+
+        @Override
+        public Duration timeout() {
+            return Duration.ofSeconds(1);
+        }
+    }
+
+    private static final class Transactions implements NodeWorkload {
+        private final String write;
+        private final int maxLength;
+        private final Keys keys;
+        private final Checker checker;
+
+        Transactions(String write, NodeProgram program, Checker checker) {
+            this.write = write;
+            this.maxLength = program.maxTxnLength();
+            this.keys = new Keys(program, 5, 16);
+            this.checker = checker;
+        }
+
+        @Override
+        public Request next(Turn turn) {
+            var steps = new ArrayList<List<?>>();
+            int length = turn.random().nextInt(maxLength) + 1;
+            for (int i = 0; i < length; i++) {
+                steps.add(
+                        turn.random().nextBoolean()
+                                ? read(keys.toRead(turn))
+                                : List.of(write, keys.toWrite(turn), turn.number() * maxLength + i + 1));
+            }
+            return request(steps);
+        }
+
+        private static List<?> read(long key) {
+            return Arrays.asList("r", key, null);
+        }
+
+        private static Request request(List<List<?>> steps) {
+            return new Request("txn", null, steps, Body.of("txn", "txn", steps), answer -> {
+                List<?> done = answer.list("txn");
+                if (done.size() != steps.size()
+                        || !IntStream.range(0, steps.size()).allMatch(i -> isAnswerTo(steps.get(i), done.get(i)))) {
+                    throw answer.wrong("txn", "the steps " + PlainJson.write(steps) + " with their reads filled in");
+                }
+                return done;
+            });
+        }
+
+        private static boolean isAnswerTo(List<?> step, @Nullable Object done) {
+            int fixed = "r".equals(step.getFirst()) ? 2 : 3;
+            return done instanceof List<?> parts
+                    && parts.size() == 3
+                    && parts.subList(0, fixed).equals(step.subList(0, fixed));
+        }
+
+        @Override
+        public List<Request> finalRequests(String node) {
+            return keys.latest().stream()
+                    .map(key -> request(List.of(read(key))))
+                    .toList();
+        }
+
+        @Override
+        public Checker checker() {
+            return checker;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.Nemesis;
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.TestSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs tests whose servers are programs that speak Maelstrom's protocol. Threads may share it.
+ *
+ * @param patience how long a node may take to answer {@code init} or a tick
+ * @param hurries whether time jumps ahead as long as the nodes only respond to messages. That is right only for a program
+ *     that is known to have no timers
+ * @param progress receives a line now and then during a long run
+ */
+public record NodeWorld(Duration patience, boolean hurries, Consumer<String> progress) {
+
+    private static final int MOST_FAULTS = 3;
+
+    /** A world with the usual patience, which {@code -Draftkv.jepsen.patience} changes, in seconds. */
+    public static NodeWorld of(Consumer<String> progress) {
+        return new NodeWorld(Duration.ofSeconds(Integer.getInteger("raftkv.jepsen.patience", 20)), false, progress);
+    }
+
+    /** The same world for a program without timers. */
+    public NodeWorld hurrying() {
+        return new NodeWorld(patience, true, progress);
+    }
+
+    /**
+     * Checks that a plan can be run.
+     *
+     * @throws IllegalArgumentException if it has no program, or its workload or a fault does not exist for programs
+     */
+    public static void check(Plan plan) {
+        NodeWorkloads.create(plan.spec(), programOf(plan.spec()));
+        for (Nemesis nemesis : Nemeses.parse(plan.spec().nemesis())) {
+            if (!nemeses().contains(nemesis.name())) {
+                throw new IllegalArgumentException(
+                        "programs have no fault " + nemesis.name() + ", only " + String.join(", ", nemeses()));
+            }
+        }
+        for (Step step : plan.schedule().steps()) {
+            if (!NodeFaults.isPossible(step.fault())) {
+                throw new IllegalArgumentException("step '" + step
+                        + "' is impossible with programs, which can only be killed, paused and given a bad network");
+            }
+        }
+    }
+
+    /** The names of the faults that programs can get. */
+    public static List<String> nemeses() {
+        return Stream.of(List.of(Nemeses.ANY_PARTITION), NodeFaults.OF_NETWORK, NodeFaults.OF_KILLS)
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Draws one to three faults for the seed of a test, as names joined by {@code +}. */
+    public static String drawFaults(TestSpec spec) {
+        var random = new SplittableRandom(spec.seed()).split();
+        var names = new ArrayList<>(spec.nodes() > 1 ? NodeFaults.OF_NETWORK : List.of("pause"));
+        if (!programOf(spec).isInMemory()) {
+            names.addAll(NodeFaults.OF_KILLS);
+            names.addAll(NodeFaults.OF_KILLS);
+        }
+        Collections.shuffle(names, random);
+        return names.stream()
+                .distinct()
+                .limit(random.nextInt(1, MOST_FAULTS + 1))
+                .collect(Collectors.joining("+"));
+    }
+
+    /**
+     * Runs a plan that passes {@link #check}. No process and no file remains.
+     *
+     * @throws HarnessException if the program cannot be started
+     */
+    public NodeResult run(Plan plan) {
+        return new NodeRun(plan, programOf(plan.spec()), this).run();
+    }
+
+    private static NodeProgram programOf(TestSpec spec) {
+        var program = spec.program();
+        if (program == null) {
+            throw new IllegalArgumentException("the test names no program");
+        }
+        return program;
+    }
+}
