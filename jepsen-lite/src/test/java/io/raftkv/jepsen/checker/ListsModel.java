@@ -31,7 +31,7 @@ record ListsModel() implements Model<Map<String, List<Object>>> {
 
     @Override
     public Action<Map<String, List<Object>>> action(Operation operation) throws UnsuitableEventException {
-        Transaction transaction = Transaction.of(operation);
+        Transaction transaction = Transaction.of(operation, false);
         return before -> {
             var lists = new TreeMap<>(before);
             for (Transaction.Step step : transaction.steps()) {
