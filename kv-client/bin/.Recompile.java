@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import com.sun.source.util.JavacTask;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -303,7 +304,13 @@ final class Recompile {
                 .map(Path::toString)
                 .toList();
         if (arguments.addAll(sources)) {
-            int result = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
+            var errors = new ByteArrayOutputStream();
+            int result = ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new));
+            // Such libraries are not among the copies. Without them, correct sources fail, too.
+            if (result != 0 && texts(pom, "dependencies/dependency/scope").contains("provided")) {
+                throw new IllegalStateException(root.relativize(module) + " may need a library that only Maven has");
+            }
+            errors.writeTo(System.err);
             if (result != 0) {
                 System.exit(result == 1 ? DOES_NOT_COMPILE : NEEDS_MAVEN);
             }

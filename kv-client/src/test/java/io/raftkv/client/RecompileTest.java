@@ -103,6 +103,25 @@ class RecompileTest {
     }
 
     @Test
+    void errorInAModuleWithAProvidedLibraryIsLeftToMaven() throws Exception {
+        write("core/app/pom.xml", """
+                <project>
+                  <artifactId>my-app</artifactId>
+                  <dependencies><dependency><scope>provided</scope></dependency></dependencies>
+                </project>""");
+        var built = Files.getLastModifiedTime(root.resolve("core/app/pom.xml"));
+        Files.setLastModifiedTime(root.resolve(APP), built);
+        while (Files.getLastModifiedTime(Path.of(write("core/app/src/main/java/b/Text.java", "class Text extends Provided {}")))
+                        .compareTo(built)
+                <= 0) {
+            Thread.onSpinWait();
+        }
+
+        assertThat(recompile()).isEqualTo(4);
+        assertThat(root.resolve("output")).content().contains("only Maven has").doesNotContain("Text.java");
+    }
+
+    @Test
     void changedProtocolIsLeftToMaven() throws Exception {
         write("core/src/main/protobuf/new.proto", "");
 
