@@ -2,7 +2,7 @@ package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.run.NodeProgram;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.TreeSet;
 
 /**
  * Chooses keys from a window that moves on, so that no key gets a history that is too long to check. Some reads go back to
@@ -15,7 +15,7 @@ final class Keys {
 
     private final int count;
     private final int turnsPerKey;
-    private long highest;
+    private final TreeSet<Long> written = new TreeSet<>();
 
     /** Takes the values that {@code program} leaves open from the other arguments. */
     Keys(NodeProgram program, int usualCount, int usualTurnsPerKey) {
@@ -25,7 +25,7 @@ final class Keys {
 
     long toWrite(NodeWorkload.Turn turn) {
         long key = turn.number() / turnsPerKey + turn.random().nextInt(count);
-        highest = Math.max(highest, key);
+        written.add(key);
         return key;
     }
 
@@ -38,8 +38,6 @@ final class Keys {
 
     /** The keys that were written last. */
     List<Long> latest() {
-        return LongStream.rangeClosed(Math.max(0, highest - count - LOOK_BACK), highest)
-                .boxed()
-                .toList();
+        return written.reversed().stream().limit((long) count + LOOK_BACK).toList();
     }
 }

@@ -138,7 +138,7 @@ final class FaultNotes {
         String fault = text(value.get("fault"));
         String target = text(firstOf(value, "servers", "nodes", "target", "targets"));
         if (target.isEmpty()) {
-            target = fault.startsWith(function)
+            target = (fault + " ").startsWith(function + " ")
                     ? fault.substring(function.length()).strip()
                     : fault;
         }
