@@ -107,7 +107,10 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
             if (tls != null) {
                 tls.addBefore(context);
             }
-            timeout = context.executor().schedule(() -> context.close(), SILENCE_SECONDS, TimeUnit.SECONDS);
+            Runnable close = () -> {
+                var unused = context.close();
+            };
+            timeout = context.executor().schedule(close, SILENCE_SECONDS, TimeUnit.SECONDS);
         }
 
         @Override

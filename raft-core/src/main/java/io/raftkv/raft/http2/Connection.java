@@ -47,8 +47,7 @@ abstract class Connection extends ByteToMessageDecoder {
     private static final int TYPE = 3;
 
     private final ConnectionSettings settings;
-    private final DefaultHttp2FrameReader reader =
-            new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, true, MAX_HEADER_BYTES));
+    private final DefaultHttp2HeadersDecoder headers = new DefaultHttp2HeadersDecoder(true, true, MAX_HEADER_BYTES);
     private final Http2FrameListener incoming = new IncomingFrames(this);
     private final IntObjectHashMap<Stream> streams = new IntObjectHashMap<>();
 
@@ -61,6 +60,7 @@ abstract class Connection extends ByteToMessageDecoder {
     private record Attached(ChannelHandlerContext context, Frames frames, Outbox outbox, KeepAlive keepAlive) {}
 
     private @Nullable Attached attached;
+    private DefaultHttp2FrameReader reader = new DefaultHttp2FrameReader(headers);
     private long sendWindow = DEFAULT_WINDOW_SIZE;
     private int firstSendWindow = DEFAULT_WINDOW_SIZE;
     private int unreadAnswers;
@@ -203,6 +203,9 @@ abstract class Connection extends ByteToMessageDecoder {
         try {
             reader.readFrame(context(), in, incoming);
         } catch (Http2Exception.StreamException mistake) {
+            // After an error in headers, Netty's reader would take the next frame for a broken continuation of them.
+            reader.close();
+            reader = new DefaultHttp2FrameReader(headers);
             answers().reset(mistake.streamId(), mistake.error());
             var stream = stream(mistake.streamId());
             if (stream != null) {

@@ -117,7 +117,7 @@ public final class GrpcServer extends Server {
         if (socket != null && socket.isOpen()) {
             socket.close().addListener(closed -> checkTerminated());
         }
-        for (var channel : connections) {
+        for (var channel : List.copyOf(connections)) {
             try {
                 channel.eventLoop().execute(() -> end(channel, ending));
             } catch (RejectedExecutionException stopped) {

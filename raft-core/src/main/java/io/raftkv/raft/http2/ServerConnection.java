@@ -124,6 +124,9 @@ final class ServerConnection extends Connection {
 
     @Override
     void onNewStream(int id, Http2Headers headers, boolean isLast) throws Http2Exception {
+        if (id % 2 == 1 && id <= lastStream && isLast && headers.method() == null) {
+            return; // trailers that have crossed a reset (RFC 9113, 5.1)
+        }
         if (id % 2 == 0 || id <= lastStream) {
             throw connectionError(Http2Error.PROTOCOL_ERROR, "stream %d cannot follow stream %d", id, lastStream);
         }

@@ -283,6 +283,10 @@ abstract class Stream {
         received.discardSomeReadBytes().writeBytes(payload);
     }
 
+    /**
+     * Delivers the requested messages from {@code bytes}, which are a frame's payload or {@link #received}. No request is
+     * missed: {@link #request} counts and then reads {@link #isStalled}, and this method does both in the other order.
+     */
     private void deliver(ByteBuf bytes) {
         isStalled = false;
         boolean wantsMore = deliverRequested(bytes);

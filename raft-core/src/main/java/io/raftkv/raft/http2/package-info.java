@@ -1,6 +1,6 @@
 /**
  * gRPC over HTTP/2 (RFC 9113) with little work per message, for the members' streams and for {@code kv-server}'s clients.
- * It is not part of the library's interface. Other gRPC implementations see no difference on the wire, and services see
+ * It is not part of the library's interface. It works with other implementations of gRPC, and services see
  * an ordinary {@link io.grpc.ServerCall}.
  *
  * <p>Netty parses frames and decodes headers. This package replaces what grpc-netty puts on top of that: it writes all

@@ -208,6 +208,9 @@ class ServerConnectionTest {
         assertThat(client.calls).hasSize(RawClient.SETTINGS.maxStreams());
         assertThat(client.frames(RST_STREAM).getFirst().payload().getUnsignedInt(0))
                 .isEqualTo(Http2Error.REFUSED_STREAM.code());
+
+        client.data(2 * RawClient.SETTINGS.maxStreams() + 1, framed(0, new byte[1]));
+        assertThat(client.channel.isOpen()).isTrue();
     }
 
     @Test
@@ -215,7 +218,8 @@ class ServerConnectionTest {
         client.open(1, "large", "x".repeat(16_200));
         assertThat(client.calls).isEmpty();
         assertThat(client.frames(RST_STREAM)).hasSize(1);
-        assertThat(client.channel.isOpen()).isTrue();
+        client.ping(1);
+        assertThat(client.frames(PING)).hasSize(1);
 
         client.send(HEADERS, 0, 3, new byte[16_000]);
         client.send(CONTINUATION, 0, 3, new byte[16_000]);
