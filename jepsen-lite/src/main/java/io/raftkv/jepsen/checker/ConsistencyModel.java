@@ -25,7 +25,7 @@ public enum ConsistencyModel {
 
     boolean forbids(String anomaly) {
         ConsistencyModel weakest = switch (anomaly) {
-            case "G0", "unwritten", "duplicate" -> READ_UNCOMMITTED;
+            case "G0", "own-write", "unwritten", "duplicate" -> READ_UNCOMMITTED;
             case "G1a", "G1b", "G1c", "incompatible-order", "future-read" -> READ_COMMITTED;
             case "G-single", "internal", "lost-update" -> SNAPSHOT_ISOLATION;
             case "G2" -> SERIALIZABLE;

@@ -81,7 +81,9 @@ final class WrittenRegisters implements Versions {
                     var version = new Version(
                             key, read.values().isEmpty() ? null : read.values().getFirst());
                     Version before = known.put(key, version);
-                    if (before != null && !before.equals(version)) {
+                    if (version.value() == null && written.contains(key)) {
+                        anomaly("own-write", number, version, "though it had written that key");
+                    } else if (before != null && !before.equals(version)) {
                         anomaly("internal", number, version, "though it had " + before.value() + " there before");
                     }
                     if (!version.equals(before) && isSound(number, version) && !written.contains(key)) {

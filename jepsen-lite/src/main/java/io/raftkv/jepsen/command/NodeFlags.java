@@ -19,6 +19,7 @@ final class NodeFlags {
     /** The flags that mean nothing without a program. */
     static final List<String> NEED_A_PROGRAM = List.of(
             "--in-memory",
+            "--first-node",
             "--latency",
             "--latency-dist",
             "--nemesis-interval",
@@ -41,6 +42,12 @@ final class NodeFlags {
 
     @Option(names = "--in-memory", description = "the program keeps no files, so a search does not kill it")
     private boolean isInMemory;
+
+    @Option(
+            names = "--first-node",
+            paramLabel = "N",
+            description = "the program's nodes are named from n0 or from n1 (default: 1; with --bin 0, as in Maelstrom)")
+    private @Nullable Integer firstNode;
 
     @Option(names = "--latency", paramLabel = "MS", description = "mean delay of the program's messages (default: 0)")
     private String latency = "0";
@@ -106,7 +113,7 @@ final class NodeFlags {
      * @throws IllegalArgumentException if a flag is wrong; the message names it and its possible values
      */
     @Nullable
-    NodeProgram program() {
+    NodeProgram program(List<String> commandLine) {
         if (command == null) {
             if (!arguments.isEmpty()) {
                 throw new IllegalArgumentException(
@@ -119,9 +126,11 @@ final class NodeFlags {
         var words = new ArrayList<>(
                 file.isFile() ? List.of(command.contains("/") ? command : "./" + command) : NodeProgram.words(command));
         words.addAll(arguments);
+        boolean isOfMaelstrom = commandLine.stream().anyMatch(word -> word.equals("--bin") || word.startsWith("--bin="));
         return new NodeProgram(
                 words,
                 isInMemory,
+                firstNode != null ? firstNode : isOfMaelstrom ? 0 : 1,
                 new Latency(
                         meanLatency(), NodeProgram.parse(Latency.Distribution.class, "--latency-dist", distribution)),
                 Duration.ofMillis(Math.round(1e3 * faultInterval)),

@@ -1,5 +1,9 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.run.NodeProgram;
+import java.time.Duration;
+import java.util.stream.Stream;
+
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
@@ -9,6 +13,8 @@ import java.io.PrintWriter;
 
 /** The result of a run, for the terminal and for the exit code. */
 record Outcome(TestResult result) {
+
+    private static final int LAST_FAULTS = 12;
 
     String word() {
         return result.conclusion().toString();
@@ -43,6 +49,31 @@ record Outcome(TestResult result) {
                         + finding.verdict().explanation());
             }
         }
+        var program = result.spec().program();
+        if (program == null) {
+            printAllFaults(out);
+        } else {
+            printLastFaults(out, program);
+        }
+    }
+
+    private void printLastFaults(PrintWriter out, NodeProgram program) {
+        var events = result.history().events();
+        long seen = result.findings().stream()
+                .flatMap(finding -> finding.verdict() instanceof Verdict.Invalid invalid ? invalid.events().stream() : Stream.empty())
+                .mapToLong(event -> events.get(event).timeNanos())
+                .max()
+                .orElse(events.isEmpty() ? 0 : events.getLast().timeNanos());
+        var come = result.schedule().until(Duration.ofNanos(seen)).steps();
+        int earlier = Math.max(0, come.size() - LAST_FAULTS);
+        out.println(come.isEmpty() ? "faults until then: none" : "faults until then (S1 is " + program.nodeName(0) + "):");
+        if (earlier > 0) {
+            out.println("  " + earlier + " earlier steps, which schedule.txt of --report lists");
+        }
+        come.stream().skip(earlier).forEach(step -> out.println("  " + step));
+    }
+
+    private void printAllFaults(PrintWriter out) {
         var steps = result.schedule().steps();
         long end = result.history().events().stream()
                 .mapToLong(Event::timeNanos)

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.node.NodeDraw;
+
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.node.NodeWorld;
@@ -53,17 +55,12 @@ record ProgramTest(RunReport report, boolean printsLogs) {
         }
     }
 
-    /**
-     * Runs the test with other seeds and a drawn pace of faults, until one finds a violation or the time is up.
-     *
-     * @param drawsFaults whether the kinds of faults are drawn, too
-     */
-    int search(TestSpec first, boolean drawsFaults, Duration within) throws IOException, InterruptedException {
+    /** Runs drawn tests until one finds a violation or the time is up, and returns the exit code. */
+    int search(NodeDraw draw, Duration within) throws IOException, InterruptedException {
         var world = NodeWorld.of(line -> {});
         var violations = new ConcurrentHashMap<Long, NodeResult>();
         LongFunction<TestResult> test = seed -> {
-            TestSpec spec = first.seed(seed).conditions(Conditions.DRAWN);
-            NodeResult done = world.run(Plan.of(drawsFaults ? spec.nemesis(NodeWorld.drawFaults(spec)) : spec));
+            NodeResult done = world.run(Plan.of(draw.test(seed)));
             printLogs(done);
             if (done.result().isViolated()) {
                 violations.put(seed, done);
@@ -72,7 +69,7 @@ record ProgramTest(RunReport report, boolean printsLogs) {
         };
         return new SearchRun(report.out(), report.err(), report)
                 .search(
-                        listener -> new Search(test, first.seed(), within, listener),
+                        listener -> new Search(test, draw.usual().seed(), within, listener),
                         within,
                         violation -> conclude(Objects.requireNonNull(
                                 violations.get(violation.spec().seed()))));

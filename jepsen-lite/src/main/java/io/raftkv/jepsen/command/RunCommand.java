@@ -1,5 +1,10 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.node.NodeDraw;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import io.raftkv.jepsen.history.TextFile;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.node.NodeWorkloads;
@@ -235,7 +240,7 @@ final class RunCommand implements Callable<Integer> {
     private @Nullable NodeProgram program() {
         NodeProgram program;
         try {
-            program = nodeFlags.program();
+            program = nodeFlags.program(command().getParseResult().originalArgs());
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }
@@ -263,7 +268,19 @@ final class RunCommand implements Callable<Integer> {
         }
         var test =
                 new ProgramTest(new RunReport(out, err, SavedRun.NODES, schedule, "", report), nodeFlags.printsLogs());
-        return within == null ? test.run(first, runs, this::scheduleOf) : test.search(first, nemesis == null, within);
+        return within == null ? test.run(first, runs, this::scheduleOf) : test.search(new NodeDraw(first, drawnParts()), within);
+    }
+
+    private Set<NodeDraw.Part> drawnParts() {
+        return Stream.of(NodeDraw.Part.values())
+                .filter(part -> !switch (part) {
+                    case FAULTS -> isGiven("--nemesis");
+                    case NODES -> isGiven("--nodes");
+                    case CLIENTS -> isGiven("--clients");
+                    case RATE -> isGiven("--rate");
+                    case LATENCY -> isGiven("--latency") || isGiven("--latency-dist");
+                })
+                .collect(Collectors.toSet());
     }
 
     private boolean isGiven(String flag) {

@@ -108,6 +108,13 @@ public record Schedule(List<Step> steps) {
         return at(time -> Duration.ofMillis(Math.round(time.toMillis() * factor)));
     }
 
+    /** The same steps, none of which waits for a {@link Moment}. */
+    public Schedule withoutMoments() {
+        return new Schedule(steps.stream()
+                .map(step -> new Step(step.at(), step.nemesis(), step.phase(), step.fault()))
+                .toList());
+    }
+
     /** The same steps, each later by this time. */
     public Schedule laterBy(Duration delay) {
         return at(time -> time.plus(delay));

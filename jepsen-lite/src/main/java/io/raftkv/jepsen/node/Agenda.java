@@ -62,8 +62,10 @@ final class Agenda {
         }
     }
 
+    /** Waits a little for the next event. Time advances meanwhile, so what a node says by itself gets the right time. */
     private boolean isDue(Runnable poll) {
         long real = System.nanoTime();
+        // Keeps the real clock between now and just after the next event.
         origin = Math.clamp(origin, real - planned.element().at() - MAX_LAG_NANOS, real - now);
         if (real - polledAt >= POLL_NANOS) {
             polledAt = real;

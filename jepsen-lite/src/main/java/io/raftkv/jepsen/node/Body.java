@@ -50,12 +50,18 @@ record Body(Map<?, ?> fields) {
         return typed(name, Long.class, "an integer");
     }
 
+    /** Null counts as empty, because Go writes an empty slice or map that way. */
     List<?> list(String name) {
-        return typed(name, List.class, "an array");
+        return isNull(name) ? List.of() : typed(name, List.class, "an array");
     }
 
+    /** Null counts as empty. */
     Map<?, ?> object(String name) {
-        return typed(name, Map.class, "an object");
+        return isNull(name) ? Map.of() : typed(name, Map.class, "an object");
+    }
+
+    private boolean isNull(String name) {
+        return fields.containsKey(name) && fields.get(name) == null;
     }
 
     private <T> T typed(String name, Class<T> type, String expected) {

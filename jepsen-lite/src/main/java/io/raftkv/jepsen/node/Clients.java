@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.jepsen.history.Operation;
+
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.history.EventType;
@@ -238,6 +240,12 @@ final class Clients {
                 .map(first ->
                         first.getValue() + "; such answers are ignored (" + strays.get(first.getKey()) + " in all)")
                 .toList();
+    }
+
+    /** Whether an operation succeeded, or failed only because of what its key holds. */
+    static boolean wasServed(Operation operation) {
+        var end = operation.completion();
+        return end != null && (end.type() == EventType.OK || String.valueOf(end.error()).matches("error 2[012](:.*)?"));
     }
 
     boolean areIdle() {

@@ -48,8 +48,10 @@ final class KafkaWorkload implements NodeWorkload {
     private static Request poll(Map<String, Long> offsets, Map<String, Long> seen) {
         return new Request("poll", null, offsets, Body.of("poll", "offsets", offsets), answer -> {
             var logs = new Body(answer.object("msgs"));
+            var result = new HashMap<String, List<?>>();
             for (Object name : logs.fields().keySet()) {
                 String key = String.valueOf(name);
+                result.put(key, logs.list(key));
                 for (Object entry : logs.list(key)) {
                     if (!(entry instanceof List<?> pair
                             && pair.size() == 2
@@ -59,7 +61,7 @@ final class KafkaWorkload implements NodeWorkload {
                     seen.merge(key, offset, Math::max);
                 }
             }
-            return logs.fields();
+            return result;
         });
     }
 

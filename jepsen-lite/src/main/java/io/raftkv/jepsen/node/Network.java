@@ -84,7 +84,7 @@ final class Network {
         } else {
             throw message.breach(
                     from.name(),
-                    "expected a client, n1 to n" + nodes.size() + " or one of " + Services.NAMES + " in \"dest\"");
+                    "expected a client, " + nodes.getFirst().name() + " to " + nodes.getLast().name() + " or one of " + Services.NAMES + " in \"dest\"" + (message.dest().equals("n0") ? "; --first-node 0 names the nodes from n0" : ""));
         }
     }
 
@@ -176,7 +176,7 @@ final class Network {
     }
 
     String nameOf(long lane) {
-        return lane == clientLane() ? "clients" : lane == serviceLane() ? "services" : "n" + lane;
+        return lane == clientLane() ? "clients" : lane == serviceLane() ? "services" : nodes.get((int) lane - 1).name();
     }
 
     private void draw(long from, long to, Message message, String loss) {

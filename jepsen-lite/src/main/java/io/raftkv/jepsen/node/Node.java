@@ -52,6 +52,7 @@ final class Node {
     }
 
     private final long id;
+    private final String name;
     private final Surroundings run;
 
     /** Messages that arrived during a pause. */
@@ -68,8 +69,10 @@ final class Node {
     private long lastRequest;
     private @Nullable Message answer;
 
-    Node(long id, Surroundings run) {
+    /** @param id the number by which faults know it, from 1 */
+    Node(long id, String name, Surroundings run) {
         this.id = id;
+        this.name = name;
         this.run = run;
     }
 
@@ -78,7 +81,7 @@ final class Node {
     }
 
     String name() {
-        return "n" + id;
+        return name;
     }
 
     boolean isRunning() {
@@ -173,6 +176,7 @@ final class Node {
                                 : "it printed " + Breach.quote(unfinished) + " without ending the line"));
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // only the speed depends on it
     private static void rest(long waitingSince) {
         if (System.nanoTime() - waitingSince < YIELD_NANOS) {
             Thread.yield();

@@ -61,8 +61,8 @@ final class NodeRun implements Node.Surroundings {
         this.program = program;
         this.world = world;
         this.workload = NodeWorkloads.create(plan.spec(), program);
-        for (long id = 1; id <= plan.spec().nodes(); id++) {
-            nodes.add(new Node(id, this));
+        for (int place = 0; place < plan.spec().nodes(); place++) {
+            nodes.add(new Node(place + 1L, program.nodeName(place), this));
         }
         this.faults = new NodeFaults(agenda, nodes, this::draw);
         this.network = new Network(agenda, nodes, program.latency(), plan.spec().seed(), faults);
@@ -198,11 +198,9 @@ final class NodeRun implements Node.Surroundings {
 
     private Verdict availability(History history) {
         var operations = history.operations();
-        long ok = operations.stream()
-                .filter(operation -> operation.outcome() == EventType.OK)
-                .count();
-        String text = ok + " of " + operations.size() + " operations succeeded";
-        return ok >= program.availability() * operations.size()
+        long served = operations.stream().filter(Clients::wasServed).count();
+        String text = served + " of " + operations.size() + " operations were served";
+        return served >= program.availability() * operations.size()
                 ? new Verdict.Valid(text)
                 : new Verdict.Invalid(text + ", less than --availability " + program.availability());
     }

@@ -47,7 +47,7 @@ public final class NodeWorkloads {
                             new Transactions("w", program, AppendChecker.ofRegisters(program.consistency()))),
             new Entry(
                     "kafka",
-                    "logs with offsets lose, skip and reorder nothing",
+                    "polls of logs with offsets skip and reorder nothing",
                     (spec, program) -> new KafkaWorkload(program)));
 
     private NodeWorkloads() {}
@@ -124,8 +124,8 @@ public final class NodeWorkloads {
             for (int node = 0; node < spec.nodes(); node++) {
                 var others = program.topology().neighbours(node, spec.nodes());
                 neighbours.put(
-                        "n" + (node + 1),
-                        others.stream().map(other -> "n" + (other + 1)).toList());
+                        program.nodeName(node),
+                        others.stream().map(program::nodeName).toList());
             }
             var topology = Body.of("topology", "topology", neighbours);
             return new Spreading("broadcast", "message", "messages", List.of(topology));

@@ -25,8 +25,6 @@ import java.util.stream.Stream;
  */
 public record NodeWorld(Duration patience, boolean hurries, Consumer<String> progress) {
 
-    private static final int MOST_FAULTS = 3;
-
     /** A world with the usual patience, which {@code -Draftkv.jepsen.patience} changes, in seconds. */
     public static NodeWorld of(Consumer<String> progress) {
         return new NodeWorld(Duration.ofSeconds(Integer.getInteger("raftkv.jepsen.patience", 20)), false, progress);
@@ -63,21 +61,6 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
         return Stream.of(List.of(Nemeses.ANY_PARTITION), NodeFaults.OF_NETWORK, NodeFaults.OF_KILLS)
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    /** Draws one to three faults for the seed of a test, as names joined by {@code +}. */
-    public static String drawFaults(TestSpec spec) {
-        var random = new SplittableRandom(spec.seed()).split();
-        var names = new ArrayList<>(spec.nodes() > 1 ? NodeFaults.OF_NETWORK : List.of("pause"));
-        if (!programOf(spec).isInMemory()) {
-            names.addAll(NodeFaults.OF_KILLS);
-            names.addAll(NodeFaults.OF_KILLS);
-        }
-        Collections.shuffle(names, random);
-        return names.stream()
-                .distinct()
-                .limit(random.nextInt(1, MOST_FAULTS + 1))
-                .collect(Collectors.joining("+"));
     }
 
     /**

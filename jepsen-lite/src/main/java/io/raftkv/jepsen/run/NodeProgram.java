@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
  *
  * @param command the program and its arguments
  * @param isInMemory whether it keeps no files, so that a search must not kill it
+ * @param firstNode the number in the name of the first node, 0 or 1
  * @param faultInterval the mean time between the start and the end of faults; zero for the usual one
  * @param consistency what transactions must keep
  * @param availability the share of operations that must succeed, 0 to 1
@@ -29,6 +30,7 @@ import java.util.stream.IntStream;
 public record NodeProgram(
         List<String> command,
         boolean isInMemory,
+        int firstNode,
         Latency latency,
         Duration faultInterval,
         Topology topology,
@@ -54,6 +56,7 @@ public record NodeProgram(
     public NodeProgram {
         command = List.copyOf(command);
         TestSpec.require(!command.isEmpty(), "node", "empty", "a command");
+        TestSpec.require(firstNode == 0 || firstNode == 1, "first-node", firstNode, "0 or 1");
         TestSpec.require(
                 faultInterval.isZero() || (faultInterval.toMillis() >= 100 && faultInterval.toHours() < 1),
                 "nemesis-interval",
@@ -70,6 +73,7 @@ public record NodeProgram(
         return new NodeProgram(
                 command,
                 false,
+                1,
                 Latency.NONE,
                 Duration.ZERO,
                 Topology.GRID,
@@ -123,6 +127,16 @@ public record NodeProgram(
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** The same with another latency. */
+    public NodeProgram latency(Latency other) {
+        return new NodeProgram(command, isInMemory, firstNode, other, faultInterval, topology, consistency, availability, keyCount, maxTxnLength, maxWritesPerKey);
+    }
+
+    /** The name of a node, whose place is counted from 0. */
+    public String nodeName(int place) {
+        return "n" + (firstNode + place);
+    }
+
     /** The command as {@link #words} reads it. */
     public String commandText() {
         return command.stream().map(TestSpec::quoted).collect(Collectors.joining(" "));
@@ -142,6 +156,7 @@ public record NodeProgram(
 
     private Map<String, String> settings() {
         var settings = new LinkedHashMap<String, String>();
+        settings.put("first-node", "" + firstNode);
         settings.put("latency", "" + latency.mean().toMillis());
         settings.put("latency-dist", text(latency.distribution()));
         settings.put("nemesis-interval", "" + faultInterval.toMillis() / 1e3);
@@ -167,6 +182,7 @@ public record NodeProgram(
         return new NodeProgram(
                 words(fields.text("command")),
                 Boolean.parseBoolean(fields.text("in-memory")),
+                (int) number(fields, "first-node"),
                 new Latency(
                         Duration.ofMillis((long) number(fields, "latency")),
                         parse(Latency.Distribution.class, "latency-dist", fields.text("latency-dist"))),

@@ -134,7 +134,7 @@ public record TestSpec(
                             ? drawnFaults(one, random)
                             : program == null ? one.schedule(random, nodes, time) : faultsOf(program, one, random));
         }
-        return schedule;
+        return program == null ? schedule : schedule.stretchedBy(1).withoutMoments();
     }
 
     /** Tests of programs are often short, so the last fault may last until the end. */

@@ -103,6 +103,7 @@ class CheckersOfProgramsTest {
             READ_COMMITTED      | [['r',2,3]]           | G1b
             READ_COMMITTED      | [['r',1,5]]           | G1a
             READ_UNCOMMITTED    | [['r',1,5]]           | good
+            READ_UNCOMMITTED    | [['w',1,8],['r',1,null]] | own-write
             READ_UNCOMMITTED    | [['r',1,9]]           | unwritten
             """)
     void transactionsOnRegistersAreJudgedByTheirModel(ConsistencyModel model, String last, String expected)

@@ -150,6 +150,12 @@ class NodeWorldTest {
     }
 
     @Test
+    void nullIsAnEmptyArrayAsGoWritesIt() {
+        assertThat(Body.of("read_ok", "messages", null).list("messages")).isEmpty();
+        assertThatThrownBy(() -> Body.of("read_ok").list("messages")).hasMessageContaining("missing");
+    }
+
+    @Test
     void commandSurvivesItsOwnText() {
         var words = List.of("python3", "my node.py", "it's", "", "\"");
 

@@ -1,0 +1,79 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.run.Conditions;
+import io.raftkv.jepsen.run.Latency;
+import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.run.TestSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+
+/**
+ * Draws a different test of a program for each seed. Many mistakes need what the usual test lacks, such as messages that
+ * are slow enough for two elections to overlap.
+ *
+ * @param usual has the program, and all values that are not drawn
+ * @param drawn what is drawn, besides the pace of the faults
+ */
+public record NodeDraw(TestSpec usual, Set<Part> drawn) {
+
+    /** What can be drawn. */
+    public enum Part {
+        /** One to three kinds. */
+        FAULTS,
+        /** Three or five. */
+        NODES,
+        /** One to four for each node. */
+        CLIENTS,
+        /** 10 to 160 operations a second. */
+        RATE,
+        /** Up to 40 ms on average. */
+        LATENCY
+    }
+
+    private static final int MOST_FAULTS = 3;
+    private static final List<Integer> LATENCY_MILLIS = List.of(0, 2, 10, 20, 40);
+
+    /** The test of a seed. */
+    public TestSpec test(long seed) {
+        var random = new SplittableRandom(seed).split();
+        var program = Objects.requireNonNull(usual.program());
+        int nodes = choose(Part.NODES, random.nextInt(3) == 0 ? 5 : 3, usual.nodes());
+        var latency = new Latency(
+                Duration.ofMillis(LATENCY_MILLIS.get(random.nextInt(LATENCY_MILLIS.size()))),
+                random.nextBoolean() ? Latency.Distribution.UNIFORM : Latency.Distribution.EXPONENTIAL);
+        return new TestSpec(
+                usual.workload(),
+                choose(Part.FAULTS, faults(random, nodes, program), usual.nemesis()),
+                nodes,
+                choose(Part.CLIENTS, nodes * random.nextInt(1, 5), usual.clients()),
+                choose(Part.RATE, 10 << random.nextInt(5), usual.rate()),
+                usual.time(),
+                seed,
+                Conditions.DRAWN,
+                program.latency(choose(Part.LATENCY, latency, program.latency())));
+    }
+
+    private <T> T choose(Part part, T ifDrawn, T otherwise) {
+        return drawn.contains(part) ? ifDrawn : otherwise;
+    }
+
+    private static String faults(RandomGenerator random, int nodes, NodeProgram program) {
+        var names = new ArrayList<>(nodes > 1 ? NodeFaults.OF_NETWORK : List.of("pause"));
+        if (!program.isInMemory()) {
+            names.addAll(NodeFaults.OF_KILLS);
+            names.addAll(NodeFaults.OF_KILLS);
+        }
+        Collections.shuffle(names, random);
+        return names.stream()
+                .distinct()
+                .limit(random.nextInt(1, MOST_FAULTS + 1))
+                .collect(Collectors.joining("+"));
+    }
+}
