@@ -97,6 +97,11 @@ public final class ClientPorts implements AutoCloseable {
      * @throws StartRefusedException if a port cannot be opened, with its URL, its flag and the reason
      */
     public static void check(ServerConfig config) {
+        try {
+            Http2.chosen();
+        } catch (IllegalArgumentException wrong) {
+            throw new StartRefusedException(String.valueOf(wrong.getMessage()), wrong);
+        }
         config.client().listen().forEach(url -> check(url, CLIENT_FLAG));
         config.metricsUrls().forEach(url -> check(url, METRICS_FLAG));
         config.peer().listen().forEach(url -> check(url, PEER_FLAG));
