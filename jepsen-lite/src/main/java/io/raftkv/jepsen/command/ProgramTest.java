@@ -85,7 +85,9 @@ record ProgramTest(RunReport report, boolean printsLogs) {
 
     private void conclude(NodeResult done) throws IOException {
         done.notes().forEach(note -> report.out().println("note: " + note));
-        report.out().println("timing: " + done.timing());
+        if (!done.result().history().events().isEmpty()) {
+            report.out().println("timing: " + done.timing());
+        }
         report.write(done.result(), done);
     }
 }

@@ -249,6 +249,9 @@ final class RunCommand implements Callable<Integer> {
                 throw badUsage(flag + (program == null ? ": only with --node" : ": not with --node"));
             }
         }
+        if (program == null && NodeWorkloads.descriptions().containsKey(workload)) {
+            throw badUsage("the workload " + workload + " is for programs; name yours with --node or --bin");
+        }
         return program;
     }
 

@@ -31,7 +31,7 @@ record Message(String src, String dest, Body body, String line, long lineNumber)
             String hint = line.contains("}{") || line.contains("} {")
                     ? "expected one message on each line; let only one thread print at a time"
                     : line.stripLeading().startsWith("{")
-                            ? malformed.getMessage() + ", all on one line"
+                            ? malformed.getMessage() + ", all on one line; print everything else to standard error"
                             : "expected a JSON message; print everything else to standard error";
             throw Breach.ofLine(node, number, line, hint);
         }

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.jepsen.run.TestSpec;
+
 import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.run.Latency;
@@ -28,6 +30,11 @@ final class Network {
     /** More than this, on their way at once, are a flood. */
     static final int MAX_MESSAGES = 200_000;
 
+    /** So is more than this from one node in a second, plus {@link #MAX_PER_OPERATION} for each operation and node. */
+    private static final long MAX_PER_SECOND = 20_000;
+
+    private static final long MAX_PER_OPERATION = 20;
+
     private static final long MAX_CHARACTERS = 256L << 20;
     private static final int MAX_ROWS = 300_000;
     private static final int MAX_ROW_CHARACTERS = 140;
@@ -41,15 +48,20 @@ final class Network {
     private final Map<Link, RandomGenerator> randoms = new HashMap<>();
     private final Deque<MessageRow> rows = new ArrayDeque<>();
 
+    private final long maxPerSecond;
+    private final Map<Node, Long> sentThisSecond = new HashMap<>();
+
+    private long second;
     private int underWay;
     private long charactersUnderWay;
     private long betweenNodes;
 
-    Network(Agenda agenda, List<Node> nodes, Latency latency, long seed, NodeFaults faults) {
+    Network(Agenda agenda, List<Node> nodes, TestSpec spec, Latency latency, NodeFaults faults) {
         this.agenda = agenda;
         this.nodes = nodes;
         this.latency = latency;
-        this.seed = seed;
+        this.seed = spec.seed();
+        this.maxPerSecond = MAX_PER_SECOND + MAX_PER_OPERATION * spec.rate() * spec.nodes();
         this.faults = faults;
         this.services = new Services(new SplittableRandom(seed).split());
     }
@@ -71,6 +83,7 @@ final class Network {
      * @throws Breach if it has no receiver, or is part of a flood
      */
     void send(Node from, Message message, BiConsumer<Node, Message> clients) {
+        count(from, message);
         Node to = node(message.dest());
         if (to != null) {
             sendBetweenNodes(from, to, message);
@@ -85,6 +98,20 @@ final class Network {
             throw message.breach(
                     from.name(),
                     "expected a client, " + nodes.getFirst().name() + " to " + nodes.getLast().name() + " or one of " + Services.NAMES + " in \"dest\"" + (message.dest().equals("n0") ? "; --first-node 0 names the nodes from n0" : ""));
+        }
+    }
+
+    private void count(Node from, Message message) {
+        if (agenda.now() / 1_000_000_000 != second) {
+            second = agenda.now() / 1_000_000_000;
+            sentThisSecond.clear();
+        }
+        if (sentThisSecond.merge(from, 1L, Long::sum) > maxPerSecond) {
+            throw new Breach(
+                    from.name(),
+                    "flood",
+                    "floods the network with more than " + maxPerSecond + " messages in a second; look for messages that"
+                            + " go round in a circle. The last one is " + Breach.quote(message.line()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.node;
 
+import java.util.concurrent.locks.LockSupport;
+
 import io.raftkv.jepsen.process.HarnessException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -32,6 +34,8 @@ final class NodeProcess {
 
     private static final int BYTES_PER_READ = 64 << 10;
     private static final long EXIT_MILLIS = 1_000;
+    private static final int SIGINT_EXIT = 130;
+    private static final int SIGTERM_EXIT = 143;
     private static final boolean HAS_PROC = Files.isDirectory(Path.of("/proc/self/task"));
 
     private final String name;
@@ -153,6 +157,10 @@ final class NodeProcess {
     private Breach ending() {
         if (!awaitExit()) {
             return new Breach(name, "closed", "closed its standard input; expected it to read messages until the end");
+        }
+        if (process.exitValue() == SIGINT_EXIT || process.exitValue() == SIGTERM_EXIT) {
+            // The signal may have gone to the whole process group. Then the tester is about to end, too.
+            LockSupport.parkNanos(EXIT_MILLIS * 1_000_000);
         }
         String rest = line.size() == 0 ? "" : " and the unfinished line " + Breach.quote(unfinishedLine());
         return new Breach(

@@ -65,7 +65,7 @@ final class NodeRun implements Node.Surroundings {
             nodes.add(new Node(place + 1L, program.nodeName(place), this));
         }
         this.faults = new NodeFaults(agenda, nodes, this::draw);
-        this.network = new Network(agenda, nodes, program.latency(), plan.spec().seed(), faults);
+        this.network = new Network(agenda, nodes, plan.spec(), program.latency(), faults);
         this.clients = new Clients(plan, workload, nodes, agenda, network, recorder);
         this.workplace = new Workplace(program.command(), nodes);
     }
@@ -104,11 +104,11 @@ final class NodeRun implements Node.Surroundings {
             });
         }
         clients.start();
-        everySecond();
+        keepWatch();
         pass(plan.spec().time().toNanos());
     }
 
-    private void everySecond() {
+    private void keepWatch() {
         workplace.checkLogs();
         if (System.nanoTime() - reportedAt >= 10 * SECOND
                 && agenda.now() < plan.spec().time().toNanos()) {
@@ -117,7 +117,7 @@ final class NodeRun implements Node.Surroundings {
                     .accept("seed " + plan.spec().seed() + ": " + agenda.now() / SECOND + " s of "
                             + plan.spec().time().toSeconds() + " s");
         }
-        agenda.after(SECOND, this::everySecond);
+        agenda.after(SECOND / 10, this::keepWatch);
     }
 
     private void pass(long nanos) {

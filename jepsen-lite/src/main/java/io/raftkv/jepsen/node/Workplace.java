@@ -99,7 +99,8 @@ final class Workplace implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException exiting) {
-            return; // the hook runs
+            // The hook ends the nodes, or the same signal has. That is not their fault.
+            throw new HarnessException("the run was stopped", exiting);
         }
         clear();
     }
