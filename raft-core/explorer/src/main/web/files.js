@@ -24,7 +24,7 @@ class RecordingFiles {
     /** A recording of this page. */
     async of(name) {
         const bytes = Uint8Array.from(atob(this.embedded[name]), character => character.charCodeAt(0));
-        return Recording.read([{name, text: await RecordingFiles.unzipped(new Blob([bytes]))}]);
+        return Recording.read([{name, text: await RecordingFiles.unzipped(new Blob([bytes])), isEmbedded: true}]);
     }
 
     /** Opens files of the reader, or says in one line why that is impossible. */
@@ -34,16 +34,38 @@ class RecordingFiles {
         } catch (problem) {
             const text = problem instanceof UnreadableRecording
                 ? problem.message
-                : `${files.map(file => file.name).join(", ")} is not a recording.`;
+                : `${files.map(file => file.name).join(", ")} cannot be played: ${problem.message}`;
             this.dialog.querySelector("p").textContent = text;
             this.dialog.showModal();
         }
     }
 
+    /** The text is UTF-8, or UTF-16 with a byte order mark, and may be compressed by gzip. */
     static async textOf(file) {
         const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
         const isCompressed = first === 0x1f && second === 0x8b;
-        return {name: file.name, text: await (isCompressed ? RecordingFiles.unzipped(file) : file.text())};
+        const bytes = await RecordingFiles.bytesOf(file.name, isCompressed ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream());
+        const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : bytes[0] === 0xfe && bytes[1] === 0xff ? "utf-16be" : "utf-8";
+        try {
+            return {name: file.name, text: new TextDecoder(encoding, {fatal: true}).decode(bytes)};
+        } catch {
+            throw new UnreadableRecording(`${file.name}: expected text, but found other bytes: save the file as UTF-8`);
+        }
+    }
+
+    static async bytesOf(name, stream) {
+        const {megabytes} = Fields.TABLE.limits;
+        const reader = stream.getReader();
+        const parts = [];
+        let size = 0;
+        for (let part = await reader.read(); !part.done; part = await reader.read()) {
+            parts.push(part.value);
+            size += part.value.length;
+            if (size > megabytes * 1e6) {
+                throw new UnreadableRecording(`${name}: has more than ${megabytes} MB, which is the limit`);
+            }
+        }
+        return new Uint8Array(await new Blob(parts).arrayBuffer());
     }
 
     static unzipped(blob) {

@@ -106,11 +106,20 @@ function showAll(from, isPassage = false) {
     }
 }
 
+/** The recording that this page was made for. Code is shown only beside steps of the core. */
+async function recordingOfPage() {
+    const recording = await recordings.of("");
+    if (!recording.isFlat) {
+        byId("motto").textContent = `A recording, with ${why.source.whose}.`;
+    }
+    return recording;
+}
+
 /** Opens the run in the address, or a new one. A page that was made for one recording has no core, and opens that. */
 async function openAddress() {
     const [run, lessonId] = location.hash.slice(1).split("&");
     if (!hasCore) {
-        play.playBack(await recordings.of(""), run.includes("@") ? Play.parse(run).at : undefined);
+        play.playBack(await recordingOfPage(), run.includes("@") ? Play.parse(run).at : undefined);
         return;
     }
     lesson.begin(lessonId);
@@ -156,7 +165,7 @@ function theoryLink(text) {
 const hasCore = "begin" in raftCores[""];
 document.body.classList.toggle("player", !hasCore);
 if (!hasCore) {
-    byId("motto").textContent = `A recording, with ${why.source.whose}.`;
+    byId("motto").textContent = "A recording.";
 } else if (why.source.whose.startsWith("your")) {
     byId("motto").textContent = `Runs ${why.source.whose}.`;
 }

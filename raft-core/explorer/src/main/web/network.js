@@ -61,7 +61,7 @@ class Network {
         card.style.left = `${x - this.ring.cardWidth / 2}px`;
         card.style.top = `${y - height / 2}px`;
         card.dataset.role = server.running ? server.role : "DOWN";
-        card.setAttribute("aria-label", `Server ${server.id}`);
+        card.setAttribute("aria-label", `Server ${serverNames.get(server.id) ?? server.id}`);
         const name = nameOf(server.id);
         const act = action => () => this.play.act(action);
         if (view.isRecorded) {
@@ -124,7 +124,7 @@ class Network {
     fillRecorded(card, server, view) {
         const state = !server.isObserved ? "not recorded" : !server.running ? "down" : server.isMember ? ROLES[server.role] : "no member";
         fill(card,
-            el("h2", {}, nameOf(server.id), el("small", {}, state)),
+            el("h2", {}, el("span", {class: "name", title: nameOf(server.id)}, nameOf(server.id)), el("small", {}, state)),
             server.isObserved && el("p", {class: "facts"},
                 el("span", {class: `chip ${termClass(server.term)}`}, `term ${server.term}`),
                 " ",

@@ -1,11 +1,20 @@
-/** Numbers for servers. Real ones have ids of up to 64 bits, which nobody can read, so they are numbered as they appear. */
+/**
+ * Numbers for servers. Real ones have names, or ids of up to 64 bits that nobody can read, so they are numbered as they
+ * appear.
+ */
 class RecordedNames {
-    /** Servers whose traces have a name are numbered first, in the order of their names. */
+    /** Servers that have a name are numbered first, in the order of their names. */
     constructor(lines) {
         this.numbers = new Map();
-        const named = lines.filter(line => typeof line.name === "string")
-            .sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}));
-        this.given = new Map(named.map(line => [this.of(line.server), line.name]));
+        this.given = new Map();
+        const named = lines.filter(line => line.after && (line.name !== undefined || RecordedNames.isName(line.server)));
+        [...new Map(named.map(line => [line.server, line.name ?? line.server]))]
+            .sort(([, a], [, b]) => a.localeCompare(b, "en", {numeric: true}))
+            .forEach(([id, name]) => this.given.set(this.of(id), name));
+    }
+
+    static isName(id) {
+        return typeof id === "string" && !/^-?\d+$/.test(id);
     }
 
     of(id) {
@@ -15,7 +24,9 @@ class RecordedNames {
         const key = String(id);
         if (!this.numbers.has(key)) {
             this.numbers.set(key, this.numbers.size + 1);
-            if (this.given?.size > 0) {
+            if (RecordedNames.isName(id)) {
+                this.given.set(this.numbers.size, id);
+            } else if (this.given.size > 0) {
                 this.given.set(this.numbers.size, RecordedNames.hex(key).slice(0, 6)); // S2 could be mistaken for n2
             }
         }
@@ -79,7 +90,7 @@ function recordedMessage(record, names) {
     }
 }
 
-function recordedEntry({index, term, type, payload}, server) {
+function recordedEntry({index, term, type, payload, forced}, server) {
     const isBytes = /^\d+ bytes$/.test(payload);
     const members = server?.configuration;
     return {
@@ -88,7 +99,7 @@ function recordedEntry({index, term, type, payload}, server) {
         type: ["NO_OP", "CONFIGURATION"].includes(type) ? type : "COMMAND",
         text: type === "CONFIGURATION" ? members ? membersText(members) : "" : shortText(payload),
         ...type === "COMMAND" && {sign: isBytes ? "•" : shortText(signOf(payload), 6)},
-        forced: false,
+        forced: forced === true,
     };
 }
 
@@ -117,7 +128,8 @@ function votesAfter(old, server, line, message) {
     }
     const isNewElection = old.role !== server.role || old.term !== server.term
         || line.effects.messages?.some(sent => sent.kind === "PreVote");
-    const votes = isNewElection ? [] : server.votes ?? [];
+    const own = line.isFlat ? [server.id] : []; // the core's own vote arrives as a message from its disk
+    const votes = isNewElection ? own : server.votes ?? [];
     const isVote = !isNewElection && message && isVoteFor(server, message);
     return isVote && !votes.includes(message.from) ? [...votes, message.from] : votes;
 }
@@ -165,6 +177,7 @@ function recordedTitle(input, id, message) {
         case "Input.SnapshotTransferEnded": return `${nameOf(id)} has finished sending a snapshot`;
         case "Input.MembershipChangeRequested": return `${nameOf(id)} is asked to change the members`;
         case "Input.TransferRequested": return `${nameOf(id)} is asked to hand over the leadership`;
+        case "Other": return `${nameOf(id)} takes a step`;
         default: return `${nameOf(id)} sends messages`;
     }
 }

@@ -1,10 +1,8 @@
 /**
- * What servers did, as a file tells it: the lines of JsonTrace and Recording in raft-core. Reading it gives the same
+ * What servers did, as a file tells it: the lines that explorer/recordings.md describes. Reading it gives the same
  * views as a run of the core, one for each moment that is worth a look. Heartbeats and the like happen between them.
  */
 class Recording {
-    static VERSION = 1;
-
     /** Longer logs would not fit on the page. */
     static LONGEST_LOG = 120;
 
@@ -12,88 +10,24 @@ class Recording {
     static MOST_EVENTS = 20_000;
 
     /**
-     * Reads files. If there are several, such as one for each server, their events are merged by time.
+     * Reads files, such as one for each server.
      *
      * @throws {UnreadableRecording} with one line for the reader
      */
     static read(files) {
-        const lines = files.flatMap(({name, text}) => Recording.lines(name, text));
-        if (files.length > 1) {
-            lines.sort((a, b) => a.now - b.now);
-            lines.push(...lines.some(line => "recording" in line) ? [] : Recording.endsOfTraces(lines));
-            lines.sort((a, b) => a.now - b.now);
-        }
-        if (!lines.some(line => line.after)) {
-            throw new UnreadableRecording(`${files.map(file => file.name).join(", ")} contains no steps of servers.`);
-        }
-        return new Recording(lines);
+        return new Recording(new Reading(files));
     }
 
-    /** A killed server cannot record its end. Its trace stops long before its next start, or before the other traces do. */
-    static endsOfTraces(lines) {
-        const ends = [];
-        const last = new Map();
-        const steps = lines.filter(line => line.after);
-        for (const line of steps) {
-            if (isStart(line) && line.after.leader === 0 && line.now - last.get(line.server)?.now > 0.2e9) {
-                ends.push(last.get(line.server));
-            }
-            last.set(line.server, line);
-        }
-        ends.push(...[...last.values()].filter(line => steps.at(-1).now - line.now > 2e9));
-        return ends.map(({server, now}) => ({server, now, stopped: "falls silent: its trace ends here"}));
-    }
-
-    static lines(name, text) {
-        const lines = [];
-        const rows = text.split("\n");
-        let now = 0;
-        let lastStep = {};
-        rows.forEach((row, i) => {
-            if (row.trim() === "") {
-                return;
-            }
-            const line = Recording.parse(row);
-            if (line === null && i === rows.length - 1 && lines.length > 0) {
-                return; // the writer was stopped in the middle of it
-            }
-            if (line === null || (i === 0 && !("recording" in line) && !("now" in line))) {
-                throw new UnreadableRecording(`${name} is not a recording: line ${i + 1} cannot be read.`);
-            }
-            if (line.recording > Recording.VERSION) {
-                throw new UnreadableRecording(`${name} was written by a newer version of raft-kv. Open it with the explorer of that version.`);
-            }
-            now = Number(line.now ?? now);
-            if ("ran" in line || "suspect" in line || "progress" in line) {
-                Object.assign(lastStep, line);
-                return;
-            }
-            lines.push({...line, now});
-            if (line.after) {
-                lastStep = lines.at(-1);
-            } else if ("broken" in line) {
-                lastStep.isBeforeFailure = true;
-            }
-        });
-        return lines;
-    }
-
-    /** An object, or null. Numbers that would lose digits become texts. */
-    static parse(row) {
-        try {
-            const line = JSON.parse(row.replace(/"(?:[^"\\]|\\.)*"|-?\d{16,}/g, part => part[0] === "\"" ? part : `"${part}"`));
-            return typeof line === "object" && !Array.isArray(line) ? line : null;
-        } catch {
-            return null;
-        }
-    }
-
-    constructor(lines) {
-        this.heading = lines.find(line => "recording" in line) ?? {};
-        this.origin = "recording" in this.heading ? 0 : lines[0].now; // a node counts from any moment
+    constructor({lines, heading, notes, isFlat, hasOneClock}) {
+        this.heading = heading ?? {};
+        this.notes = notes;
+        this.isFlat = isFlat;
+        this.hasOneClock = hasOneClock;
+        const countsFromZero = heading && !isFlat && !("order" in heading); // a node counts from any moment
+        this.origin = countsFromZero ? 0 : lines.find(line => line.after)?.now;
         this.names = new RecordedNames(lines);
         serverNames = this.names.given;
-        if (lines.some(line => "broken" in line) && !lines.some(line => "suspect" in line || "ran" in line)) {
+        if (!isFlat && lines.some(line => "broken" in line) && !lines.some(line => "suspect" in line || "ran" in line)) {
             Audit.markFirstWrong(lines, id => nameOf(this.names.of(id)));
         }
         this.observed = new Set(lines.filter(line => line.after).map(line => this.names.of(line.server)));
@@ -185,7 +119,7 @@ class Recording {
         const servers = [...this.servers.values()].sort((a, b) => a.id - b.id);
         return {
             isRecorded: true,
-            now: (this.now - this.origin) / 1e6,
+            now: this.hasOneClock ? (this.now - this.origin) / 1e6 : 0,
             committed: Math.max(0, ...servers.map(server => server.commitIndex ?? 0)),
             servers,
             messages: this.messages.filter(message => message.from !== message.to && !message.isWaiting),
@@ -275,8 +209,8 @@ class Recording {
         this.servers.set(id, server);
         this.addMembers(server.configuration);
         if (!isQuiet) {
-            const step = {server: id, rules: [], answers: [], ran: line.ran, suspect: line.suspect && String(line.suspect)};
-            this.moment(`${nameOf(id)} starts`, line.ran ? {steps: [step]} : {}, `s${id}`);
+            const step = {server: id, rules: [], answers: [], place: line.place, ran: line.ran, suspect: line.suspect && String(line.suspect)};
+            this.moment(`${nameOf(id)} starts`, line.ran || line.suspect ? {steps: [step]} : {}, `s${id}`);
         }
     }
 
@@ -319,7 +253,7 @@ class Recording {
                 changed[name] = value(after[from]);
             }
         };
-        take("role", "role", role => Object.hasOwn(ROLES, role) ? role : "FOLLOWER");
+        take("role", "role", String);
         take("term", "currentTerm", Number);
         take("votedFor", "votedFor", id => this.names.of(id));
         take("leader", "leader", id => this.names.of(id));
@@ -377,7 +311,7 @@ class Recording {
     step(line, at) {
         const id = this.names.of(line.server);
         const received = line.input?.message && this.take(at);
-        const message = line.input?.message && recordedMessage(line.input.message, this.names);
+        const message = line.input?.message && this.message(line.input.message);
         const old = this.servers.get(id) ?? {...UNKNOWN_SERVER, id, isObserved: true};
         let server = {...old, ...this.changedState(line.after), running: true};
         server.votes = votesAfter(old, server, line, message);
@@ -422,11 +356,12 @@ class Recording {
             rules: line.rules.filter(rule => typeof rule === "string"),
             answers: recordedAnswers(line.effects),
             ran: line.ran,
+            place: line.place,
             brokenRule: line.brokenRule,
             isFromClient: isFromClient(line.input) && !line.ran && !line.suspect,
             suspect: line.suspect && String(line.suspect),
         };
-        const isQuiet = !step.suspect && !line.ran && !line.isBeforeFailure && Object.keys(line.after).length === 0
+        const isQuiet = !step.suspect && !line.ran && !line.isBeforeFailure && !line.event && Object.keys(line.after).length === 0
             && !line.effects.writes && step.answers.length === 0
             && (message ? isRoutine(message) : [null, "Input.Tick"].includes(line.input?.kind ?? null))
             && step.rules.every(rule => COMMON_RULES.has(rule));
@@ -443,7 +378,8 @@ class Recording {
             this.lastServer = id;
         } else if (!isQuiet) {
             const action = received ? `d${received.number}` : line.input?.kind === "Input.Tick" ? `t${id}` : "";
-            this.moment(recordedTitle(line.input, id, message), {steps: [step]}, action);
+            const title = line.event ? `${nameOf(id)}: ${line.event}` : recordedTitle(line.input, id, message);
+            this.moment(title, {steps: [step]}, action);
             this.lastServer = id;
         } else {
             this.lastServer = 0;
@@ -452,9 +388,15 @@ class Recording {
 
     // Messages.
 
+    message(record) {
+        return record.flat
+            ? FlatSteps.message(record.flat, this.names, id => this.servers.get(id)?.term ?? 0)
+            : recordedMessage(record, this.names);
+    }
+
     send(line, at) {
         const sent = this.journeys.get(at).map(({record, isPromise, end}) => {
-            const message = recordedMessage(record, this.names);
+            const message = this.message(record);
             return {
                 ...message,
                 number: ++this.lastNumber,
@@ -496,9 +438,6 @@ class Recording {
         }
     }
 }
-
-/** Its message is one line for the reader. */
-class UnreadableRecording extends Error {}
 
 const UNKNOWN_SERVER = {
     running: false, isObserved: false, role: "FOLLOWER", term: 0, votedFor: 0, leader: 0, commitIndex: 0, snapshot: 0, snapshotTerm: 0,

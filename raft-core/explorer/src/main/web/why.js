@@ -60,7 +60,8 @@ class Why {
             !view.broken && this.play.mistake && el("p", {class: "planted"},
                 "A rule is broken here: ", sentence(this.mistakes.find(this.play.mistake).title)),
             view.title !== "" && el("h2", {}, this.play.titleOf(at)),
-            view.isRecorded && view.now > 0 && el("p", {class: "quiet time"}, seconds(view)),
+            view.isRecorded && (view.now > 0 || view.steps[0]?.place) && el("p", {class: "quiet time"},
+                [view.now > 0 && seconds(view), view.steps[0]?.place].filter(part => part).join(" · ")),
             view.said && this.paragraphs(view.said),
             this.play.isAtEnd && this.play.parting && el("p", {class: "answer"},
                 "From here on, the two cores do different things. In the other one, this came next: ", this.play.parting),
@@ -147,11 +148,13 @@ class Why {
     }
 
     /** Before a recording: what it shows, and what is said about its beginning. */
-    heading({heading, names}, view) {
+    heading({heading, names, notes, hasOneClock}, view) {
         return [
             el("h2", {class: "recorded"}, String(heading.title ?? "What these servers did")),
             this.paragraphs(heading.introduction),
             names.list.length > 0 && el("p", {class: "quiet"}, `${names.list.join(", ")}.`),
+            notes.map(note => el("p", {class: "answer note"}, note)),
+            !hasOneClock && el("p", {class: "quiet"}, "The servers have no common clock, so their messages give the order of the steps."),
             this.paragraphs(view.said),
             el("p", {class: "quiet"}, "This is a recording. Step through it with ",
                 el("kbd", {}, "→"), " and ", el("kbd", {}, "←"), ". Heartbeats that change nothing are left out."),
@@ -167,7 +170,7 @@ class Why {
             .slice(-12);
         return actions.length > 80 && found.length > 0 && [
             el("p", {}, "Some moments to begin with:"),
-            this.moments(found.map(at => ({moment: at, label: seconds(views[at]), text: this.landmark(at)}))),
+            this.moments(found.map(at => ({moment: at, label: views[at].now > 0 ? seconds(views[at]) : String(at), text: this.landmark(at)}))),
         ];
     }
 

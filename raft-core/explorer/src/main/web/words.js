@@ -56,7 +56,7 @@ function shortName(message) {
         case "RequestVote": return message.yes === undefined ? "Vote?" : `Vote${answer}`;
         case "AppendEntries":
             if (message.yes !== undefined) {
-                return message.yes ? `✓ ${message.fields.matchIndex}` : "✗";
+                return message.yes ? `✓ ${message.fields.matchIndex ?? ""}`.trim() : "✗";
             }
             return message.entries.length === 0
                 ? "Heartbeat"

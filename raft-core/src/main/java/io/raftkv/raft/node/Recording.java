@@ -28,7 +28,8 @@ import java.util.TreeMap;
  * </ul>
  *
  * <p>Times are called {@code now}, in nanoseconds. A reader must ignore fields that it does not know. The first line may be
- * missing, so the file of a {@link JsonTrace} is a recording, too.
+ * missing, so the file of a {@link JsonTrace} is a recording, too. Other implementations of Raft write a simpler form of
+ * steps, which {@code raft-core/explorer/recordings.md} describes.
  */
 public final class Recording {
 

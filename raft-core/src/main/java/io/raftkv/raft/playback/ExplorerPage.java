@@ -27,6 +27,10 @@ public final class ExplorerPage {
             "words",
             "recorded",
             "audit",
+            "fields",
+            "order",
+            "flat",
+            "reading",
             "recording",
             "files",
             "play",
@@ -81,9 +85,14 @@ public final class ExplorerPage {
 
     /** Writes the page of a failed run to a temporary file. Returns a line that says where it is, or why it is missing. */
     public static String offer(String recording) {
+        return offer(recording, "Step through it beside the code that ran");
+    }
+
+    /** The same with other words before the link. */
+    public static String offer(String recording, String invitation) {
         try {
             Path page = Files.writeString(Files.createTempFile("raft-failure-", ".html"), of(recording));
-            return "Step through it beside the code that ran: " + page.toUri();
+            return invitation + ": " + page.toUri();
         } catch (IOException e) {
             return "cannot write the page of this run to " + e.getMessage()
                     + "; check the directory for temporary files";
@@ -113,12 +122,18 @@ public final class ExplorerPage {
                 "core.js", core,
                 "code", json(code),
                 "mistakes", json(mistakes),
+                "fields", fieldsOfRecordings(),
                 "recordings", json(compressed),
                 "scripts", scripts.toString());
         // In one pass, because a part may contain text that looks like a placeholder.
         return PLACEHOLDER
                 .matcher(resource("page.html"))
                 .replaceAll(name -> Matcher.quoteReplacement(parts.get(name.group(1))));
+    }
+
+    /** The table by which the page reads the lines of a recording, as JSON. Other readers use it to accept the same files. */
+    public static String fieldsOfRecordings() {
+        return resource("fields.json");
     }
 
     /** JSON that is safe inside a script element. */

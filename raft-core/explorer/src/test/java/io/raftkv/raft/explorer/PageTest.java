@@ -367,7 +367,8 @@ class PageTest {
     @Test
     void fileThatCannotBeOpenedGetsOneLine() throws IOException {
         drop("notes.txt", "'Dear diary'");
-        assertThat(text("#unreadable p")).isEqualTo("notes.txt is not a recording: line 1 cannot be read.");
+        assertThat(text("#unreadable p"))
+                .isEqualTo("notes.txt:1: expected one JSON object on this line, but found Dear diary");
         drop("new.json", "'{\"recording\":2}'");
         assertThat(text("#unreadable p"))
                 .isEqualTo(
@@ -375,7 +376,7 @@ class PageTest {
         drop("empty.json", "''");
         assertThat(text("#unreadable p")).isEqualTo("empty.json contains no steps of servers.");
         drop("strange.json", "'{\"server\":1,\"now\":0,\"after\":{\"role\":\"LEADER\"}}'");
-        assertThat(text("#unreadable p")).isEqualTo("strange.json is not a recording.");
+        assertThat(text("#unreadable p")).isEqualTo("strange.json:1: \"after.firstIndex\" is missing");
         assertThat(run()).isEqualTo("#3");
     }
 
