@@ -23,7 +23,7 @@ jobs:
       # The page in Chromium, which this machine has, and an example of each planted mistake.
       - run: >
           mvn -B -pl raft-core,raft-core/explorer test -Draftkv.explorer.page=true
-          -Dtest='PageTest,MistakesTest' -Dsurefire.failIfNoSpecifiedTests=false
+          -Dtest='PageTest,ForeignRecordingsTest,MistakesTest' -Dsurefire.failIfNoSpecifiedTests=false
 
   lessons:
     runs-on: ubuntu-latest
@@ -39,6 +39,10 @@ jobs:
       - run: >
           mvn -B -pl jepsen-lite -am test -Draftkv.lessons.page=true
           -Dtest=PageInBrowserTest -Dsurefire.failIfNoSpecifiedTests=false
+      # The check of recordings, on all scenarios, all planted mistakes and random runs.
+      - run: >
+          mvn -B -pl jepsen-lite -am test -Draftkv.trace.all=true
+          -Dtest=OwnRecordingsTest -Dsurefire.failIfNoSpecifiedTests=false
 
   soak:
     runs-on: ubuntu-latest

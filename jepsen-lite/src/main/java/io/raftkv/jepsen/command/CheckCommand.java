@@ -11,6 +11,8 @@ import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Model;
 import io.raftkv.jepsen.model.Models;
 import io.raftkv.jepsen.model.UnsuitableEventException;
+import io.raftkv.jepsen.trace.RaftTrace;
+import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -35,8 +37,11 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = "Checks whether recorded histories are linearizable. Prints one line for each file:"
                 + " its name, linearizable, not-linearizable or unknown, the number of operations, and the time in"
-                + " milliseconds, separated by tabs.")
+                + " milliseconds, separated by tabs. With --format raft-trace, checks the guarantees of Raft on the"
+                + " recording of one cluster, which may be in several files.")
 final class CheckCommand implements Callable<Integer> {
+    private static final String RAFT_TRACE = "raft-trace";
+
     private final PrintWriter out;
     private final PrintWriter err;
 
@@ -47,15 +52,15 @@ final class CheckCommand implements Callable<Integer> {
             names = "--format",
             required = true,
             paramLabel = "FORMAT",
-            description = "Format of the files: jepsen-log, edn or jsonl. They may be compressed by gzip.")
+            description = "Format of the files: jepsen-log, edn, jsonl or raft-trace. They may be compressed by gzip.")
     private String format = "";
 
     @Option(
             names = "--model",
-            required = true,
             paramLabel = "NAME",
-            description = "Model of the store: register, cas-register, kv-append, mvcc, lock, queue or set.")
-    private String model = "";
+            description = "Model of the store: register, cas-register, kv-append, mvcc, lock, queue or set."
+                    + " Required, except for raft-trace.")
+    private @Nullable String model;
 
     @Option(
             names = "--time-limit",
@@ -76,7 +81,7 @@ final class CheckCommand implements Callable<Integer> {
             description = "Explain on standard error why a history is not linearizable or unknown.")
     private boolean explain;
 
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Recorded histories.")
+    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Recorded histories, or the files of one recording.")
     private List<String> files = List.of();
 
     CheckCommand(PrintWriter out, PrintWriter err) {
@@ -86,9 +91,15 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (format.equals(RAFT_TRACE)) {
+            return checkRaftTrace();
+        }
         HistoryFormat knownFormat = HistoryFormat.named(format);
         if (knownFormat == null) {
-            throw unusable("there is no format \"" + format + "\", only " + HistoryFormat.names());
+            throw unusable("there is no format \"" + format + "\", only " + HistoryFormat.names() + ", " + RAFT_TRACE);
+        }
+        if (model == null) {
+            throw unusable("--format " + format + " needs --model, one of " + Models.names());
         }
         Model<?> knownModel = Models.named(model);
         if (knownModel == null) {
@@ -102,6 +113,44 @@ final class CheckCommand implements Callable<Integer> {
             worst = Math.max(worst, code);
         }
         return worst;
+    }
+
+    private int checkRaftTrace() {
+        if (model != null || maxMemory != null) {
+            throw unusable((model != null ? "--model" : "--max-memory") + " does not apply to --format " + RAFT_TRACE);
+        }
+        long begun = System.nanoTime();
+        files = files.stream().distinct().toList();
+        String current = "";
+        try {
+            var trace = new RaftTrace();
+            for (String file : files) {
+                current = file;
+                trace.read(Path.of(file));
+            }
+            return print(trace.check(limits().time()), Duration.ofNanos(System.nanoTime() - begun));
+        } catch (IOException | InvalidPathException e) {
+            err.println("jepsen-lite check: " + reason(current, e));
+        } catch (OutOfMemoryError e) {
+            // Uncaught, it would end the JVM with the exit code of a violation.
+            err.println("jepsen-lite check: the recording does not fit in memory; set RAFTKV_JAVA_OPTS=-Xmx4g or more");
+        }
+        return JepsenLite.UNKNOWN;
+    }
+
+    private int print(RaftTrace.Result result, Duration time) {
+        out.println(
+                String.join(" ", files) + "\t" + result.conclusion() + "\t" + result.steps() + "\t" + time.toMillis());
+        result.violation().ifPresent(violation -> {
+            out.println(violation.text());
+            out.println(ExplorerPage.offer(violation.recording(), "Step through it"));
+        });
+        result.notes().forEach(err::println);
+        return switch (result.conclusion()) {
+            case GOOD -> JepsenLite.GOOD;
+            case VIOLATION -> JepsenLite.VIOLATION;
+            case UNKNOWN -> JepsenLite.UNKNOWN;
+        };
     }
 
     private int check(String name, HistoryFormat knownFormat, LinearizabilityChecker checker) {

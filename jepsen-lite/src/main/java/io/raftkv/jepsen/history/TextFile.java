@@ -48,9 +48,34 @@ public final class TextFile {
         return decode(file.toString(), Files.readAllBytes(file));
     }
 
+    /**
+     * Reads a file that has at most this many megabytes, also when it is decompressed.
+     *
+     * @throws HistoryFormatException if it is not text; the message names the line
+     * @throws IOException if it cannot be read, or is larger
+     */
+    public static String read(Path file, int megabytes) throws IOException {
+        String name = file.toString();
+        int most = megabytes * 1_000_000;
+        byte[] bytes;
+        try (var in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(most + 1);
+        }
+        if (bytes.length <= most && startsWith(bytes, 0x1F, 0x8B)) {
+            bytes = decompressed(name, bytes, most + 1);
+            if (startsWith(bytes, 0x1F, 0x8B)) {
+                throw new IOException(name + ": is compressed twice: decompress the file first");
+            }
+        }
+        if (bytes.length > most) {
+            throw new IOException(name + ": has more than " + megabytes + " MB, which is the limit");
+        }
+        return decode(name, bytes);
+    }
+
     static String decode(String name, byte[] bytes) throws IOException {
         if (startsWith(bytes, 0x1F, 0x8B)) {
-            return decode(name, decompressed(name, bytes));
+            return decode(name, decompressed(name, bytes, Integer.MAX_VALUE));
         }
         refuseBinary(name, bytes);
         Charset charset = startsWith(bytes, 0xFF, 0xFE)
@@ -80,9 +105,9 @@ public final class TextFile {
         }
     }
 
-    private static byte[] decompressed(String name, byte[] bytes) throws IOException {
+    private static byte[] decompressed(String name, byte[] bytes, int most) throws IOException {
         try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-            return in.readAllBytes();
+            return in.readNBytes(most);
         } catch (ZipException | EOFException damaged) {
             throw new IOException(name + ": is compressed by gzip, but damaged: " + damaged.getMessage(), damaged);
         }

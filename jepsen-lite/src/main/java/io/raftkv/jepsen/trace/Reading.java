@@ -1,0 +1,220 @@
+package io.raftkv.jepsen.trace;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.raftkv.jepsen.history.HistoryFormatException;
+import io.raftkv.raft.node.Recording;
+import java.io.IOException;
+import java.text.Normalizer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the files of a recording into its runs. The page's {@code reading.js} follows the same rules. */
+final class Reading {
+
+    /** A run, with the lines that come before those of its servers. */
+    record Run(List<String> opening, Order order) {}
+
+    /** The parts of a run, one from each file. */
+    private record Parts(List<String> opening, List<List<Turn>> files) {}
+
+    private final Fields fields = new Fields();
+    private final List<String> notes = new ArrayList<>();
+    private final List<Parts> runs = new ArrayList<>();
+    private final Map<String, Set<String>> filesOfServers = new LinkedHashMap<>();
+    private int files;
+    private boolean hasHeading;
+    private boolean reportsFailure;
+    private @Nullable Boolean isFlat;
+
+    /**
+     * Reads a file.
+     *
+     * @throws HistoryFormatException if a line cannot be understood
+     */
+    void add(String name, String text) throws HistoryFormatException {
+        files++;
+        var file = new OneFile();
+        String[] rows = text.split("\n", -1);
+        for (int i = 0; i < rows.length; i++) {
+            // Concatenated files can have byte order marks in the middle.
+            String row = (rows[i].startsWith("\uFEFF") ? rows[i].substring(1) : rows[i]).strip();
+            if (row.isEmpty()) {
+                continue;
+            }
+            var place = new Place(name, i + 1);
+            JsonObject written = JsonLine.parse(row, place);
+            if (written != null) {
+                file.add(row, written, place);
+            } else if (i > 0 && i == rows.length - 1 && row.startsWith("{") && !row.endsWith(",")) {
+                notes.add(place + ": the last line is incomplete and is ignored");
+            } else {
+                throw place.refusal(JsonLine.problem(row));
+            }
+        }
+    }
+
+    /** What was read, but not used. */
+    List<String> notes() {
+        return Stream.concat(notes.stream(), fields.notes().stream()).toList();
+    }
+
+    /**
+     * The runs of all files.
+     *
+     * @throws IOException if the files seem to be different runs
+     */
+    List<Run> runs() throws IOException {
+        refuseSeveralRuns();
+        // The heading of a Recording promises that its lines are in order.
+        boolean isInOrder = files == 1 && hasHeading && Boolean.FALSE.equals(isFlat);
+        return runs.stream()
+                .map(run -> new Run(
+                        run.opening(), isInOrder ? new Order(run.files().getFirst(), false) : Order.of(run.files())))
+                .toList();
+    }
+
+    /** One server can have several files. Files of whole clusters with the same servers are different runs. */
+    private void refuseSeveralRuns() throws IOException {
+        for (Set<String> own : filesOfServers.values()) {
+            if (own.size() > 1 && own.stream().anyMatch(this::hasSeveralServers)) {
+                throw new IOException(String.join(" and ", own.stream().limit(2).toList())
+                        + " have the same servers, so they seem to be different runs: check one run at a time");
+            }
+        }
+    }
+
+    private boolean hasSeveralServers(String file) {
+        return filesOfServers.values().stream()
+                        .filter(own -> own.contains(file))
+                        .count()
+                > 1;
+    }
+
+    /** A server whose name is spelled in two ways would seem to share its terms with another leader. */
+    private void refuseOtherSpelling(String name, Place place) throws HistoryFormatException {
+        for (String known : filesOfServers.keySet()) {
+            if (plain(known).equals(plain(name))) {
+                throw place.refusal("\"server\" is \"" + name + "\", but an earlier line has \"" + known
+                        + "\": spell a name in one way, and give different servers different names");
+            }
+        }
+    }
+
+    private static String plain(String name) {
+        return Normalizer.normalize(name, Normalizer.Form.NFKC)
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("\\s|\\.$", "");
+    }
+
+    /** Follows the servers of one file. */
+    private final class OneFile {
+        private final Map<String, Step> latest = new HashMap<>();
+        private final Set<String> unstarted = new LinkedHashSet<>();
+        private List<Turn> turns = new ArrayList<>();
+        private int run = -1;
+        private double now;
+
+        OneFile() {
+            beginRun();
+        }
+
+        private void beginRun() {
+            if (++run == runs.size()) {
+                runs.add(new Parts(new ArrayList<>(), new ArrayList<>()));
+            }
+            turns = new ArrayList<>();
+            runs.get(run).files().add(turns);
+            latest.clear();
+        }
+
+        void add(String row, JsonObject written, Place place) throws HistoryFormatException {
+            String shape = Fields.shapeOf(written);
+            JsonObject line = fields.read(written, shape, place);
+            now = line.has("now") ? line.get("now").getAsDouble() : now;
+            if (shape.equals("heading")) {
+                if (line.get("recording").getAsLong() > Recording.VERSION) {
+                    throw place.refusal("written by a newer version of raft-kv: check it with that version");
+                }
+                hasHeading = true;
+            } else if (shape.startsWith("event")) {
+                event(row, line, place);
+            } else {
+                requireForm(shape.equals("step"), place);
+                step(row, line, shape, place);
+            }
+        }
+
+        private void event(String row, JsonObject line, Place place) throws HistoryFormatException {
+            if (line.has("broken") && !reportsFailure) {
+                reportsFailure = true;
+                notes.add(place + ": the recording itself reports a failure: "
+                        + line.get("broken").getAsString());
+            }
+            if (line.has("lost")) {
+                requireForm(false, place);
+            }
+            if (line.get("servers") instanceof JsonArray servers && servers.isEmpty()) {
+                beginRun();
+            } else if (Stream.of("suspect", "broken", "summary", "ran", "place").anyMatch(line::has)) {
+                return; // they would distract from the line that the check names, or hide it
+            } else if (line.has("server")) {
+                addTurn(Fields.name(line.get("server")), Turn.Messages.NONE, null, row, place);
+            } else {
+                (turns.isEmpty() ? runs.get(run).opening() : turns.getLast().texts()).add(row);
+            }
+        }
+
+        private void step(String row, JsonObject line, String shape, Place place) throws HistoryFormatException {
+            String id = Fields.name(line.get("server"));
+            Step before = latest.get(id);
+            if (shape.equals("step")) {
+                Step step = FlatSteps.step(line, before == null ? Log.EMPTY : before.log(), place);
+                addTurn(id, FlatSteps.messages(line, place), step, row, place);
+                return;
+            }
+            Step step = null;
+            if (shape.equals("coreStart")) {
+                step = CoreSteps.start(line, place);
+            } else if (before != null) {
+                step = CoreSteps.step(line, before, place);
+            } else if (unstarted.add(id)) {
+                notes.add(place + ": the steps of " + id + " are not checked until a line gives its whole state");
+            }
+            addTurn(id, CoreSteps.messages(line), step, row, place);
+        }
+
+        private void addTurn(String id, Turn.Messages messages, @Nullable Step step, String row, Place place)
+                throws HistoryFormatException {
+            if (step != null) {
+                latest.put(id, step);
+            }
+            if (!filesOfServers.containsKey(id)) {
+                refuseOtherSpelling(id, place);
+            }
+            filesOfServers.computeIfAbsent(id, unused -> new LinkedHashSet<>()).add(place.file());
+            if (filesOfServers.size() > Fields.limits().servers()) {
+                throw place.refusal(
+                        "a recording can have at most " + Fields.limits().servers() + " servers");
+            }
+            Step known = latest.get(id);
+            turns.add(
+                    new Turn(id, now, known == null ? 0 : known.term(), messages, step, new ArrayList<>(List.of(row))));
+        }
+
+        private void requireForm(boolean flat, Place place) throws HistoryFormatException {
+            if (isFlat != null && isFlat != flat) {
+                throw place.refusal("steps with \"log\" cannot be mixed with lines that have \"after\" or \"lost\"");
+            }
+            isFlat = flat;
+        }
+    }
+}
