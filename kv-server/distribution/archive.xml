@@ -150,6 +150,7 @@
         <include>raft-core/README.md</include>
         <include>raft-core/exercises/README.md</include>
         <include>raft-core/exercises/teaching.md</include>
+        <include>raft-core/explorer/recordings.md</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
