@@ -99,6 +99,11 @@ public final class GrpcServer extends Server {
     }
 
     @Override
+    public List<ServerServiceDefinition> getImmutableServices() {
+        return services;
+    }
+
+    @Override
     public Server shutdown() {
         return stop(ServerConnection::drain);
     }
