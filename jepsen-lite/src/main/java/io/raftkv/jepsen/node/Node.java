@@ -24,10 +24,8 @@ final class Node {
     /** A node that works this long on one message may never rest, and is no longer waited for. */
     private static final long LONGEST_WORK_NANOS = 1_000_000_000;
 
-    /** Most answers come within this time, which is shorter than a sleep. */
-    private static final long YIELD_NANOS = 300_000;
-
-    private static final long SLEEP_NANOS = 100_000;
+    /** Between two looks at a node. Yielding instead would lose a whole time slice on a busy machine. */
+    private static final long SLEEP_NANOS = 30_000;
 
     /** What a node needs from its run. */
     interface Surroundings {
@@ -157,7 +155,7 @@ final class Node {
                 throw silence(type, running.unfinishedLine());
             }
             if (!running.read(this::printed)) {
-                rest(begun);
+                LockSupport.parkNanos(SLEEP_NANOS);
             }
         }
         if (!reply.body().is(type + "_ok")) {
@@ -174,15 +172,6 @@ final class Node {
                         + (unfinished.isEmpty()
                                 ? "expected " + type + "_ok; flush standard output after each message"
                                 : "it printed " + Breach.quote(unfinished) + " without ending the line"));
-    }
-
-    @SuppressWarnings("ThreadPriorityCheck") // only the speed depends on it
-    private static void rest(long waitingSince) {
-        if (System.nanoTime() - waitingSince < YIELD_NANOS) {
-            Thread.yield();
-        } else {
-            LockSupport.parkNanos(SLEEP_NANOS);
-        }
     }
 
     private void printed(Message message) {
@@ -226,7 +215,7 @@ final class Node {
             if (System.nanoTime() - begun > LONGEST_WORK_NANOS) {
                 run.need(Timing.REAL);
             } else if (!isAsleep) {
-                rest(begun);
+                LockSupport.parkNanos(SLEEP_NANOS);
             }
         }
     }

@@ -33,7 +33,12 @@ final class Workplace implements AutoCloseable {
         } catch (IOException e) {
             throw new HarnessException("cannot create a directory for the nodes: " + e, e);
         }
-        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+        } catch (IllegalStateException exiting) {
+            clear();
+            throw new HarnessException("the run was stopped", exiting);
+        }
     }
 
     /**
