@@ -111,7 +111,8 @@ class RecompileTest {
                 </project>""");
         var built = Files.getLastModifiedTime(root.resolve("core/app/pom.xml"));
         Files.setLastModifiedTime(root.resolve(APP), built);
-        while (Files.getLastModifiedTime(Path.of(write("core/app/src/main/java/b/Text.java", "class Text extends Provided {}")))
+        while (Files.getLastModifiedTime(
+                                Path.of(write("core/app/src/main/java/b/Text.java", "class Text extends Provided {}")))
                         .compareTo(built)
                 <= 0) {
             Thread.onSpinWait();

@@ -46,7 +46,8 @@ final class NodeFlags {
     @Option(
             names = "--first-node",
             paramLabel = "N",
-            description = "the program's nodes are named from n0 or from n1 (default: 1; with --bin 0, as in Maelstrom)")
+            description =
+                    "the program's nodes are named from n0 or from n1 (default: 1; with --bin 0, as in Maelstrom)")
     private @Nullable Integer firstNode;
 
     @Option(names = "--latency", paramLabel = "MS", description = "mean delay of the program's messages (default: 0)")
@@ -126,7 +127,8 @@ final class NodeFlags {
         var words = new ArrayList<>(
                 file.isFile() ? List.of(command.contains("/") ? command : "./" + command) : NodeProgram.words(command));
         words.addAll(arguments);
-        boolean isOfMaelstrom = commandLine.stream().anyMatch(word -> word.equals("--bin") || word.startsWith("--bin="));
+        boolean isOfMaelstrom =
+                commandLine.stream().anyMatch(word -> word.equals("--bin") || word.startsWith("--bin="));
         return new NodeProgram(
                 words,
                 isInMemory,

@@ -1,15 +1,14 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.run.NodeProgram;
-import java.time.Duration;
-import java.util.stream.Stream;
-
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestResult;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.stream.Stream;
 
 /** The result of a run, for the terminal and for the exit code. */
 record Outcome(TestResult result) {
@@ -60,13 +59,16 @@ record Outcome(TestResult result) {
     private void printLastFaults(PrintWriter out, NodeProgram program) {
         var events = result.history().events();
         long seen = result.findings().stream()
-                .flatMap(finding -> finding.verdict() instanceof Verdict.Invalid invalid ? invalid.events().stream() : Stream.empty())
+                .flatMap(finding -> finding.verdict() instanceof Verdict.Invalid invalid
+                        ? invalid.events().stream()
+                        : Stream.empty())
                 .mapToLong(event -> events.get(event).timeNanos())
                 .max()
                 .orElse(events.isEmpty() ? 0 : events.getLast().timeNanos());
         var come = result.schedule().until(Duration.ofNanos(seen)).steps();
         int earlier = Math.max(0, come.size() - LAST_FAULTS);
-        out.println(come.isEmpty() ? "faults until then: none" : "faults until then (S1 is " + program.nodeName(0) + "):");
+        out.println(
+                come.isEmpty() ? "faults until then: none" : "faults until then (S1 is " + program.nodeName(0) + "):");
         if (earlier > 0) {
             out.println("  " + earlier + " earlier steps, which schedule.txt of --report lists");
         }

@@ -1,11 +1,9 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.node.NodeDraw;
-
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.node.NodeDraw;
 import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.node.NodeWorld;
-import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;

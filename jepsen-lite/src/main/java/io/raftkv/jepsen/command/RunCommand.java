@@ -1,12 +1,8 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.node.NodeDraw;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.raftkv.jepsen.history.TextFile;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.node.NodeDraw;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.process.ProcessOptions;
@@ -26,7 +22,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -271,7 +270,9 @@ final class RunCommand implements Callable<Integer> {
         }
         var test =
                 new ProgramTest(new RunReport(out, err, SavedRun.NODES, schedule, "", report), nodeFlags.printsLogs());
-        return within == null ? test.run(first, runs, this::scheduleOf) : test.search(new NodeDraw(first, drawnParts()), within);
+        return within == null
+                ? test.run(first, runs, this::scheduleOf)
+                : test.search(new NodeDraw(first, drawnParts()), within);
     }
 
     private Set<NodeDraw.Part> drawnParts() {

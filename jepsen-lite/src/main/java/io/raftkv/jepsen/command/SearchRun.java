@@ -41,7 +41,8 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
             private Duration at = BETWEEN_LINES;
         };
         var search = maker.apply(progress -> {
-            if (progress.elapsed().compareTo(nextLine.at) >= 0 && progress.elapsed().compareTo(within) < 0) {
+            if (progress.elapsed().compareTo(nextLine.at) >= 0
+                    && progress.elapsed().compareTo(within) < 0) {
                 nextLine.at = progress.elapsed().plus(BETWEEN_LINES);
                 err.println(progress.elapsed().toSeconds() + " s of " + within.toSeconds() + " s: " + runs(progress));
                 err.flush();

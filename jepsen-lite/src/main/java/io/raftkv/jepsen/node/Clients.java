@@ -1,10 +1,9 @@
 package io.raftkv.jepsen.node;
 
-import io.raftkv.jepsen.history.Operation;
-
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Recorder;
@@ -245,7 +244,8 @@ final class Clients {
     /** Whether an operation succeeded, or failed only because of what its key holds. */
     static boolean wasServed(Operation operation) {
         var end = operation.completion();
-        return end != null && (end.type() == EventType.OK || String.valueOf(end.error()).matches("error 2[012](:.*)?"));
+        return end != null
+                && (end.type() == EventType.OK || String.valueOf(end.error()).matches("error 2[012](:.*)?"));
     }
 
     boolean areIdle() {

@@ -49,7 +49,10 @@ record Message(String src, String dest, Body body, String line, long lineNumber)
 
     /** The response to this message. */
     Message reply(Body answer) {
-        return of(/* src= */ dest, /* dest= */ src, answer.with("in_reply_to", body.fields().get("msg_id")));
+        return of(
+                /* src= */ dest,
+                /* dest= */ src,
+                answer.with("in_reply_to", body.fields().get("msg_id")));
     }
 
     /** The node that printed this message should have printed something else. */

@@ -1,10 +1,9 @@
 package io.raftkv.jepsen.node;
 
-import io.raftkv.jepsen.run.TestSpec;
-
 import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.run.Latency;
+import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
 import java.util.ArrayDeque;
@@ -97,7 +96,9 @@ final class Network {
         } else {
             throw message.breach(
                     from.name(),
-                    "expected a client, " + nodes.getFirst().name() + " to " + nodes.getLast().name() + " or one of " + Services.NAMES + " in \"dest\"" + (message.dest().equals("n0") ? "; --first-node 0 names the nodes from n0" : ""));
+                    "expected a client, " + nodes.getFirst().name() + " to "
+                            + nodes.getLast().name() + " or one of " + Services.NAMES + " in \"dest\""
+                            + (message.dest().equals("n0") ? "; --first-node 0 names the nodes from n0" : ""));
         }
     }
 
@@ -110,7 +111,8 @@ final class Network {
             throw new Breach(
                     from.name(),
                     "flood",
-                    "floods the network with more than " + maxPerSecond + " messages in a second; look for messages that"
+                    "floods the network with more than " + maxPerSecond
+                            + " messages in a second; look for messages that"
                             + " go round in a circle. The last one is " + Breach.quote(message.line()));
         }
     }
@@ -203,7 +205,9 @@ final class Network {
     }
 
     String nameOf(long lane) {
-        return lane == clientLane() ? "clients" : lane == serviceLane() ? "services" : nodes.get((int) lane - 1).name();
+        return lane == clientLane()
+                ? "clients"
+                : lane == serviceLane() ? "services" : nodes.get((int) lane - 1).name();
     }
 
     private void draw(long from, long to, Message message, String loss) {

@@ -1,7 +1,6 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import io.raftkv.jepsen.nemesis.Step;

@@ -129,7 +129,18 @@ public record NodeProgram(
 
     /** The same with another latency. */
     public NodeProgram latency(Latency other) {
-        return new NodeProgram(command, isInMemory, firstNode, other, faultInterval, topology, consistency, availability, keyCount, maxTxnLength, maxWritesPerKey);
+        return new NodeProgram(
+                command,
+                isInMemory,
+                firstNode,
+                other,
+                faultInterval,
+                topology,
+                consistency,
+                availability,
+                keyCount,
+                maxTxnLength,
+                maxWritesPerKey);
     }
 
     /** The name of a node, whose place is counted from 0. */

@@ -104,7 +104,8 @@ class NodeWorldTest {
     void floodEndsTheRun() {
         String flood = "serve yes '{\"src\":\"n1\",\"dest\":\"n2\",\"body\":{}}'";
 
-        assertThat(violation(run(WITH_TICKS + flood))).contains("floods the network with more than 20400 messages in a second");
+        assertThat(violation(run(WITH_TICKS + flood)))
+                .contains("floods the network with more than 20400 messages in a second");
     }
 
     @Test

@@ -14,7 +14,8 @@ import java.nio.charset.StandardCharsets;
 final class OtherRequest extends Stream {
 
     private static final byte[] REFUSAL = HeaderBlocks.of(":status", "415", "content-type", "text/plain");
-    private static final byte[] TEXT = "HTTP/2 is only for gRPC here; use HTTP/1.1 for anything else\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] TEXT =
+            "HTTP/2 is only for gRPC here; use HTTP/1.1 for anything else\n".getBytes(StandardCharsets.US_ASCII);
 
     private final Runnable onEnd;
     private final boolean wantsBody;
