@@ -1,0 +1,3 @@
+module raftnode
+
+go 1.21
