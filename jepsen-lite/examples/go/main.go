@@ -19,7 +19,7 @@ import (
 // millis is a time since the start of the run, or a duration.
 type millis int64
 
-const tickInterval millis = 10
+const tickInterval millis = 25
 
 type message struct {
 	Src  string          `json:"src"`

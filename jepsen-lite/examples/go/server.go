@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-const requestTimeout millis = 1000
+// Shorter than the second for which clients wait.
+const requestTimeout millis = 800
 
 // Error codes of the protocol. All but timeout promise that the request has had no effect and never will.
 const (

@@ -13,7 +13,7 @@ import sys
 import time
 import types
 
-TICK_MS = 50
+TICK_MS = 100
 
 NOT_SUPPORTED = 10
 KEY_DOES_NOT_EXIST = 20
