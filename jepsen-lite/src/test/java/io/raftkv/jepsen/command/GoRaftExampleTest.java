@@ -1,0 +1,71 @@
+package io.raftkv.jepsen.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The verdicts on the Raft in {@code examples/go}. The long tests print the figures for the examples' README. */
+class GoRaftExampleTest {
+    private static final String LIN_KV = "--workload lin-kv --seed 1 ";
+
+    /** Latency lets elections overlap, and many clients keep requests arriving at a leader that is cut off. */
+    private static final String CROWDED = "--clients 30 --latency 10 --latency-dist exponential ";
+
+    private static final int TRIES = 5;
+
+    @TempDir
+    private Path directory;
+
+    /** Keeps the mistakes in step with the example, without compiling it. */
+    @ParameterizedTest
+    @EnumSource
+    void eachMistakeHasOnePlaceInTheSource(GoRaftMistake mistake) throws Exception {
+        mistake.plantIn(Example.copy("go", directory));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = Example.ALL, matches = "true")
+    void correctRaftPassesTenMinutesOfDrawnFaults() throws Exception {
+        ExampleRun search = ExampleRun.of(Example.copy("go", directory).go(), LIN_KV + CROWDED + "--within 10m");
+        System.out.println(search.output());
+        search.assertGood();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @EnabledIfSystemProperty(named = Example.ALL, matches = "true")
+    void mistakeIsFoundWithinTwoMinutesAndItsSeedRepeatsIt(GoRaftMistake mistake) throws Exception {
+        ExampleRun search = search(mistake, "");
+        ExampleRun again = search.again();
+        again.assertViolation();
+        assertThat(again.violations()).isNotEmpty().isEqualTo(search.violations());
+    }
+
+    /** In real time nothing promises that a failure comes again, so this test only counts how often it does. */
+    @ParameterizedTest
+    @EnumSource(names = {"NO_PERSISTENCE", "LOST_UPDATE_ON_FAILOVER", "IDS_REPEAT_AFTER_A_RESTART"})
+    @EnabledIfSystemProperty(named = Example.ALL, matches = "true")
+    void mistakeIsAlsoFoundInRealTime(GoRaftMistake mistake) throws Exception {
+        ExampleRun search = search(mistake, " -own-timers");
+        int repeated = 0;
+        for (int i = 0; i < TRIES; i++) {
+            if (search.again().exitCode() == JepsenLite.VIOLATION) {
+                repeated++;
+            }
+        }
+        System.out.printf("%s -own-timers: repeated %d times of %d%n", mistake, repeated, TRIES);
+    }
+
+    private ExampleRun search(GoRaftMistake mistake, String nodeFlags) throws Exception {
+        String node = mistake.plantIn(Example.copy("go", directory)).go() + nodeFlags;
+        ExampleRun search = ExampleRun.of(node, LIN_KV + "--within 2m");
+        System.out.println(mistake + nodeFlags + ":\n" + search.output());
+        search.assertViolation();
+        return search;
+    }
+}
