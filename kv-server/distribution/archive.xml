@@ -100,6 +100,23 @@
         <include>jepsen-lite</include>
         <include>jepsen-lite/bin</include>
         <include>jepsen-lite/bin/jepsen-lite</include>
+        <include>jepsen-lite/examples</include>
+        <include>jepsen-lite/examples/ci</include>
+        <include>jepsen-lite/examples/go</include>
+        <include>jepsen-lite/examples/javascript</include>
+        <include>jepsen-lite/examples/javascript/broadcast.js</include>
+        <include>jepsen-lite/examples/javascript/g-counter.js</include>
+        <include>jepsen-lite/examples/javascript/unique-ids.js</include>
+        <include>jepsen-lite/examples/python</include>
+        <include>jepsen-lite/examples/python/broadcast.py</include>
+        <include>jepsen-lite/examples/python/echo.py</include>
+        <include>jepsen-lite/examples/python/g_counter.py</include>
+        <include>jepsen-lite/examples/python/g_set.py</include>
+        <include>jepsen-lite/examples/python/kafka.py</include>
+        <include>jepsen-lite/examples/python/pn_counter.py</include>
+        <include>jepsen-lite/examples/python/txn_list_append.py</include>
+        <include>jepsen-lite/examples/python/txn_rw_register.py</include>
+        <include>jepsen-lite/examples/python/unique_ids.py</include>
         <include>kv-client</include>
         <include>kv-client/bin</include>
         <include>kv-client/bin/.find-build.sh</include>
@@ -143,7 +160,20 @@
         <include>LICENSE</include>
         <include>README.md</include>
         <include>jepsen-lite/README.md</include>
+        <include>jepsen-lite/examples/README.md</include>
+        <include>jepsen-lite/examples/ci/github-go.yml</include>
+        <include>jepsen-lite/examples/ci/github-python.yml</include>
+        <include>jepsen-lite/examples/ci/gitlab-go.yml</include>
+        <include>jepsen-lite/examples/ci/gitlab-python.yml</include>
+        <include>jepsen-lite/examples/go/go.mod</include>
+        <include>jepsen-lite/examples/go/main.go</include>
+        <include>jepsen-lite/examples/go/raft.go</include>
+        <include>jepsen-lite/examples/go/server.go</include>
+        <include>jepsen-lite/examples/go/storage.go</include>
+        <include>jepsen-lite/examples/javascript/node.js</include>
+        <include>jepsen-lite/examples/python/node.py</include>
         <include>jepsen-lite/mistakes.md</include>
+        <include>jepsen-lite/nodes.md</include>
         <include>kv-client/README.md</include>
         <include>kv-server/README.md</include>
         <include>kv-server/production.md</include>
