@@ -151,6 +151,42 @@ jobs:
           name: search-report
           path: target/search
 
+  nodes:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # The example programs and their planted mistakes. The runner has Go, Python and Node.
+      - run: >
+          mvn -B -ntp -pl jepsen-lite -am test -Draftkv.nodes.all=true
+          -Dtest='GoRaftExampleTest,PythonExamplesTest,JavaScriptExamplesTest' -Dsurefire.failIfNoSpecifiedTests=false
+
+  nodes-elsewhere:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: mvn -B -ntp package -Dmaven.test.skip=true
+      # The jobs that other projects copy, from the archive alone.
+      - run: .ci/nodes
+      - run: |
+          kv-server/distribution/image jepsen-lite
+          docker load --input target/jepsen-lite-*.image.tar
+          CGO_ENABLED=0 go build -C jepsen-lite/examples/go -o "$PWD/target/raftnode"
+          docker run --rm --user "$(id -u)" --volume "$PWD/target:/data" \
+            "$(docker images --format '{{.Repository}}:{{.Tag}}' jepsen-lite)" \
+            run --node ./raftnode --workload lin-kv --nemesis pause+kill --report report
+
   damaged-input:
     runs-on: ubuntu-latest
     timeout-minutes: 60
