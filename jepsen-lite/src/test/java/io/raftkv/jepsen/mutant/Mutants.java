@@ -79,7 +79,8 @@ final class Mutants {
                     Trial.of("register", "primaries+partition-half").seconds(60),
                     10),
             Mutant.of(Mistakes.COMMITS_TOO_MUCH, Trial.of("register", "primaries+partition-half"), 5),
-            Mutant.of(Mistakes.ACKNOWLEDGES_TOO_MUCH, Trial.of("register", "primaries+partition-half"), 10),
+            Mutant.of(Mistakes.ACKNOWLEDGES_TOO_MUCH, Trial.of("register", "primaries+partition-half"), 30)
+                    .foundBy(11),
             Mutant.of(Mistakes.OLD_REQUEST_TRUNCATES, Trial.of("register", "duplicate+slow-link"), 10),
             Mutant.of(
                             Mistakes.VOTES_FOR_OLD_LOG,

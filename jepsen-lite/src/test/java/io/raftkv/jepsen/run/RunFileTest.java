@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +62,8 @@ class RunFileTest {
     void operationThatIsLeftOutDoesNotChangeWhatTheOthersAre() {
         TestResult whole = SimulatedWorld.run(WHOLE, Build.CORRECT);
         var begun = List.copyOf(Operations.begunIn(whole.history(), WHOLE.spec().clients()));
-        var kept = begun.subList(20, 40);
+        // Far apart, because a client skips its turn if the operation before has become slower.
+        var kept = IntStream.range(1, 11).mapToObj(i -> begun.get(15 * i)).toList();
         TestResult fewer = SimulatedWorld.run(WHOLE.operations(Operations.only(kept)), Build.CORRECT);
 
         assertThat(Operations.begunIn(fewer.history(), WHOLE.spec().clients())).containsExactlyElementsOf(kept);
