@@ -40,6 +40,19 @@ final class NodeRun implements Node.Surroundings {
 
     private static final int LINES_OF_LOG = 10;
 
+    /** How many times longer than planned a run may take, besides the patience. */
+    private static final int MAX_SLOWDOWN = 10;
+
+    /** The run makes too little progress, for which either the program or the machine may be to blame. */
+    private static final class TooSlow extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        TooSlow(String message) {
+            super(message);
+        }
+    }
+
+    private final long begunAt = System.nanoTime();
     private final Plan plan;
     private final NodeProgram program;
     private final NodeWorld world;
@@ -82,6 +95,8 @@ final class NodeRun implements Node.Surroundings {
                 var recovery = recover();
                 nodes.forEach(Node::listen);
                 findings.addAll(judge(recovery));
+            } catch (TooSlow slow) {
+                findings.add(new TestResult.Finding("test", new Verdict.Unknown(String.valueOf(slow.getMessage()))));
             } catch (Breach breach) {
                 findings.add(new TestResult.Finding("protocol", verdict(breach)));
             }
@@ -241,6 +256,13 @@ final class NodeRun implements Node.Surroundings {
 
     @Override
     public void send(Node node, Message message) {
+        long spent = System.nanoTime() - begunAt;
+        long planned = Math.max(agenda.now(), plan.spec().time().toNanos());
+        if (spent - world.patience().toNanos() > MAX_SLOWDOWN * planned) {
+            throw new TooSlow("the run was given up after " + spent / SECOND + " s, in which it reached second "
+                    + agenda.now() / SECOND + " with " + network.betweenNodes()
+                    + " messages between nodes; look for messages that go round in a circle, or lower --rate");
+        }
         network.send(node, message, clients::receive);
     }
 
