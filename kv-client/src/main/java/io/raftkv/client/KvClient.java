@@ -269,10 +269,26 @@ public final class KvClient implements AutoCloseable {
         return Blocking.join(memberListAsync());
     }
 
-    /** Like {@link #memberList}, without blocking. */
+    /** Like {@link #memberList()}, without blocking. */
     public CompletableFuture<MemberList> memberListAsync() {
         var request = MemberListRequest.newBuilder().setLinearizable(true).build();
         return send(ClusterGrpc.getMemberListMethod(), request, Kind.READ).thenApply(Answers::of);
+    }
+
+    /**
+     * The members as one server knows them. Works without a quorum, so the list may be outdated.
+     *
+     * @param endpoint one of {@link #endpoints()}
+     * @throws IllegalArgumentException if {@code endpoint} is not one of them
+     */
+    public MemberList memberList(Endpoint endpoint) {
+        return Blocking.join(memberListAsync(endpoint));
+    }
+
+    /** Like {@link #memberList(Endpoint)}, without blocking. */
+    public CompletableFuture<MemberList> memberListAsync(Endpoint endpoint) {
+        return ask(endpoint, ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+                .thenApply(Answers::of);
     }
 
     /**

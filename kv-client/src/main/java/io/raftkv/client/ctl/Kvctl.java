@@ -1,11 +1,13 @@
 package io.raftkv.client.ctl;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.KvException;
 import io.raftkv.client.OutcomeUnknownException;
+import io.raftkv.client.ServerPort;
 import io.raftkv.client.TlsConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -163,11 +165,14 @@ public final class Kvctl {
                 .addSubcommand(new DelCommand(kvctl))
                 .addSubcommand(new TxnCommand(kvctl))
                 .addSubcommand(new WatchCommand(kvctl))
+                .addSubcommand(new HistoryCommand(kvctl))
+                .addSubcommand(new UndoCommand(kvctl))
                 .addSubcommand(new LeaseCommand(kvctl))
                 .addSubcommand(new LockCommand(kvctl))
                 .addSubcommand(new ElectCommand(kvctl))
                 .addSubcommand(new CompactionCommand(kvctl))
                 .addSubcommand(new StatusCommand(kvctl))
+                .addSubcommand(new DiagnoseCommand(kvctl))
                 .addSubcommand(new EndpointCommand(kvctl))
                 .addSubcommand(new AlarmCommand(kvctl))
                 .addSubcommand(new DefragCommand(kvctl))
@@ -205,6 +210,19 @@ public final class Kvctl {
         var config = KvClientConfig.of(others);
         var login = credentials();
         return open(login == null ? config : config.credentials(login.user(), login.password()), tls.config());
+    }
+
+    List<Endpoint> endpoints() {
+        return endpoints;
+    }
+
+    /** The pages and the certificate of a member. */
+    ServerPort port(Endpoint endpoint) {
+        try {
+            return new ServerPort(endpoint, tls.config(), timeout);
+        } catch (IllegalArgumentException unusable) {
+            throw tls.refused(unusable);
+        }
     }
 
     /** The user and the password, which is asked for if it was not given; null without a user. */
@@ -292,6 +310,16 @@ public final class Kvctl {
 
     PrintStream out() {
         return out;
+    }
+
+    /** Prints a line of the result, in UTF-8 whatever the locale is. */
+    void println(String line) {
+        out.writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** A key or a value as part of a line. */
+    String printable(ByteString bytes) {
+        return Escapes.of(hex ? Text.HEX.of(bytes) : bytes);
     }
 
     /** The requested format, or {@code otherwise} if none was requested. */

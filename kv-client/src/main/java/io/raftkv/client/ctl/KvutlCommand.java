@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -35,22 +36,35 @@ final class KvutlCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        var all = new ArrayList<String>();
+        if (kvctl.style() != null) {
+            all.add("--write-out=" + kvctl.style());
+        }
+        all.addAll(arguments);
+        return run(List.of("snapshot", spec.name()), all, spec.commandLine());
+    }
+
+    /**
+     * Runs a command of {@code kvutl} with the input and output of this process, and returns its exit code.
+     *
+     * @param name the words of the command's name
+     * @param caller is blamed if {@code kvutl} is missing
+     */
+    static int run(List<String> name, List<String> arguments, CommandLine caller) throws InterruptedException {
         var path = System.getProperty(PATH);
         if (path == null || !Files.isExecutable(Path.of(path))) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    "this needs the server's files: run 'kvutl snapshot " + spec.name()
+                    caller,
+                    "this needs the server's files: run 'kvutl " + String.join(" ", name)
                             + "', which is in the bin directory of the server");
         }
-        var command = new ArrayList<>(List.of(path, "snapshot", spec.name()));
-        if (kvctl.style() != null) {
-            command.add("--write-out=" + kvctl.style());
-        }
+        var command = new ArrayList<>(List.of(path));
+        command.addAll(name);
         command.addAll(arguments);
         try {
             return new ProcessBuilder(command).inheritIO().start().waitFor();
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), "cannot run " + path + ": " + e.getMessage(), e);
+            throw new ParameterException(caller, "cannot run " + path + ": " + e.getMessage(), e);
         }
     }
 }

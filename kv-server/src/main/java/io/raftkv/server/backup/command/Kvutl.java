@@ -3,6 +3,7 @@ package io.raftkv.server.backup.command;
 import io.raftkv.client.ctl.BadUsage;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.diagnose.DiagnoseCommand;
 import io.raftkv.server.observe.Version;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -49,6 +50,7 @@ public final class Kvutl implements Runnable {
         }
         return new CommandLine(new Kvutl())
                 .addSubcommand(new SnapshotCommand(out))
+                .addSubcommand(new DiagnoseCommand(out))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)

@@ -47,21 +47,28 @@ record CurrentFile(long number, long snapshotId) {
         try (var file = disk.open(NAME)) {
             file.read(bytes, 0);
         }
-        String text = StandardCharsets.US_ASCII.decode(bytes.flip()).toString();
-        refuseLaterFormat(text, disk);
-        var fields = FORMAT.matcher(text);
-        if (!fields.matches() || !checksum(fields.group(1)).equals(fields.group(4))) {
-            throw new DamagedStoreException("file " + NAME + " of the store in " + disk.describe()
-                    + " is damaged, so it is unknown which directory contains the state");
-        }
-        return Optional.of(
-                new CurrentFile(Long.parseLong(fields.group(2)), HexFormat.fromHexDigitsToLong(fields.group(3))));
+        return Optional.of(parse(StandardCharsets.US_ASCII.decode(bytes.flip()).toString(), disk.describe()));
     }
 
-    private static void refuseLaterFormat(String text, Disk disk) {
+    /**
+     * Like {@link #read}, for the content of the file.
+     *
+     * @param store the directory of the store, for messages
+     */
+    static CurrentFile parse(String text, String store) {
+        refuseLaterFormat(text, store);
+        var fields = FORMAT.matcher(text);
+        if (!fields.matches() || !checksum(fields.group(1)).equals(fields.group(4))) {
+            throw new DamagedStoreException("file " + NAME + " of the store in " + store
+                    + " is damaged, so it is unknown which directory contains the state");
+        }
+        return new CurrentFile(Long.parseLong(fields.group(2)), HexFormat.fromHexDigitsToLong(fields.group(3)));
+    }
+
+    private static void refuseLaterFormat(String text, String store) {
         var later = LATER_FORMAT.matcher(text);
         if (later.matches() && checksum(later.group(1)).equals(later.group(3))) {
-            throw new StorageException("file " + NAME + " of the store in " + disk.describe() + " has format version "
+            throw new StorageException("file " + NAME + " of the store in " + store + " has format version "
                     + later.group(2) + ", but this release knows only version 1: start the release that wrote it, or a"
                     + " later one");
         }

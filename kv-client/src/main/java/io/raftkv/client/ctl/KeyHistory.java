@@ -1,0 +1,117 @@
+package io.raftkv.client.ctl;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.client.Get;
+import io.raftkv.client.HistoryCompactedException;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvException;
+import io.raftkv.client.Watch;
+import io.raftkv.client.WatchEvent;
+import io.raftkv.client.WatchEvents;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** Reads the stored versions and deletions of one key. It uses a watch, because reads do not show deletions. */
+final class KeyHistory {
+    /** etcd ignores a request for progress while the watch is still reading history, so the request is repeated. */
+    private static final long ASK_AGAIN_MILLIS = 200;
+
+    private final KvClient client;
+    private final ByteString key;
+    private final Consumer<WatchEvents> receiver;
+
+    /** The revision of the last event that the receiver has got. */
+    private long delivered;
+
+    KeyHistory(KvClient client, ByteString key, Consumer<WatchEvents> receiver) {
+        this.client = client;
+        this.key = key;
+        this.receiver = receiver;
+    }
+
+    /**
+     * Passes the events to the receiver, oldest first, up to the revision that is current when this method is called.
+     *
+     * @return the revision of the last compaction, 0 if there was none
+     */
+    long read() throws InterruptedException {
+        var now = client.get(Get.of(key).content(Get.Content.KEYS));
+        var current = now.first();
+        long last = current == null ? now.header().revision() : current.modRevision();
+        long compacted = 0;
+        while (true) {
+            try {
+                if (compacted > 0) {
+                    readVersionAt(compacted);
+                }
+                follow(Math.max(1, compacted), last, current != null);
+                return compacted;
+            } catch (HistoryCompactedException e) {
+                compacted = e.compactRevision();
+            }
+        }
+    }
+
+    /** A compaction keeps the version that was current at its revision, but a watch does not deliver it. */
+    private void readVersionAt(long revision) {
+        var kept = client.get(Get.of(key).atRevision(revision));
+        var pair = kept.first();
+        if (pair != null) {
+            deliver(new WatchEvents(kept.header(), List.of(new WatchEvent(WatchEvent.Type.PUT, pair, null))), revision);
+        }
+    }
+
+    /** @param exists whether there is an event at {@code last}; otherwise only a progress report shows the end */
+    private void follow(long first, long last, boolean exists) throws InterruptedException {
+        try (var watcher = client.watch(Watch.of(key).from(first))) {
+            var next = watcher.nextAsync();
+            var progress = exists ? new CompletableFuture<Long>() : watcher.progressAsync();
+            while (delivered < last) {
+                boolean hasAnswer = await(CompletableFuture.anyOf(next, progress));
+                // Read first, because the events before a report arrive before it.
+                long reported = progress.state() == Future.State.SUCCESS ? progress.resultNow() : 0;
+                if (next.isDone()) {
+                    await(next);
+                    deliver(next.resultNow(), last);
+                    next = watcher.nextAsync();
+                } else if (reported >= last) {
+                    return;
+                } else {
+                    if (!hasAnswer) {
+                        // Fails if the cluster is gone; the watch would wait for it without a limit.
+                        client.get(Get.of(key).content(Get.Content.COUNT));
+                    }
+                    progress = exists ? progress : watcher.progressAsync();
+                }
+            }
+        }
+    }
+
+    private void deliver(WatchEvents all, long last) {
+        var fresh = all.events().stream()
+                .filter(event ->
+                        event.pair().modRevision() > delivered && event.pair().modRevision() <= last)
+                .toList();
+        if (!fresh.isEmpty()) {
+            receiver.accept(new WatchEvents(all.header(), fresh));
+        }
+        delivered = Math.max(delivered, all.events().getLast().pair().modRevision());
+    }
+
+    /** Whether the future completes soon. Throws its failure. */
+    private static boolean await(CompletableFuture<?> future) throws InterruptedException {
+        try {
+            future.get(ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof KvException known ? known : new IllegalStateException(e);
+        }
+    }
+}

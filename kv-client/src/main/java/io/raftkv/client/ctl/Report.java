@@ -1,0 +1,70 @@
+package io.raftkv.client.ctl;
+
+import io.raftkv.client.ctl.diagnose.Finding;
+import io.raftkv.client.ctl.diagnose.Problem;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The output of {@code diagnose}.
+ *
+ * @param subject what has been examined, in a few words
+ * @param findings are sorted by their urgency
+ */
+public record Report(String subject, List<Finding> findings) {
+
+    /** The formats of a report. */
+    public enum Output {
+        /** One line for each finding, and one for its remedy. */
+        TEXT,
+        /** One object, with the fields {@code healthy} and {@code findings}. */
+        JSON
+    }
+
+    /** Sorts the findings. */
+    public Report {
+        findings =
+                findings.stream().sorted(Comparator.comparing(Finding::problem)).toList();
+    }
+
+    /** Prints this report, and returns the exit code: 0 if nothing is wrong, otherwise 1. */
+    public int print(Output output, PrintStream out) {
+        out.writeBytes((output == Output.JSON ? json() : text()).getBytes(StandardCharsets.UTF_8));
+        return isHealthy() ? 0 : 1;
+    }
+
+    private boolean isHealthy() {
+        return findings.stream().allMatch(finding -> finding.problem().severity() == Problem.Severity.NOTE);
+    }
+
+    private String text() {
+        var text = new StringBuilder(isHealthy() ? "OK: found nothing wrong with " + Escapes.of(subject) + "\n" : "");
+        for (var finding : findings) {
+            text.append(finding.problem().severity() + ": " + Escapes.of(finding.cause()) + "\n");
+            if (!finding.remedy().isEmpty()) {
+                text.append("  What to do: " + Escapes.of(finding.remedy()) + "\n");
+            }
+        }
+        return text.toString();
+    }
+
+    private String json() {
+        var all = Json.array(
+                findings,
+                (json, finding) -> json.string(
+                                "severity", name(finding.problem().severity()))
+                        .string("problem", name(finding.problem()))
+                        .string("cause", Escapes.of(finding.cause()))
+                        .literal("remedy", Json.quote(Escapes.of(finding.remedy()))));
+        return Json.of(json ->
+                        json.literal("healthy", Boolean.toString(isHealthy())).literal("findings", all))
+                + "\n";
+    }
+
+    private static String name(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}

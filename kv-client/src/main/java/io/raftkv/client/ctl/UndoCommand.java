@@ -1,0 +1,179 @@
+package io.raftkv.client.ctl;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.client.Get;
+import io.raftkv.client.HistoryCompactedException;
+import io.raftkv.client.KeyRange;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvException;
+import io.raftkv.client.Watch;
+import io.raftkv.client.ctl.Undo.Outcome;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code kvctl undo}. */
+@Command(
+        name = "undo",
+        description = "Writes back the keys that were deleted or changed after a revision. Keeps keys that were created"
+                + " since, and never replaces a write that is made while it runs. Does not write back keys whose lease"
+                + " has ended.")
+final class UndoCommand implements Callable<Integer> {
+    private final Kvctl kvctl;
+    private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = {"--revision", "--rev"},
+            required = true,
+            paramLabel = "N",
+            description = "The last good revision; 'kvctl history KEY' helps to find it. It must not be compacted.")
+    private long revision;
+
+    @Option(
+            names = "--until",
+            paramLabel = "N",
+            description = "The last revision to undo. Keys that were written later stay as they are. Default: the"
+                    + " current revision")
+    private @Nullable Long until;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin with PREFIX. Default: all")
+    private String prefix = "";
+
+    @Option(names = "--dry-run", description = "Write nothing, and print what would happen to each key.")
+    private boolean isDryRun;
+
+    UndoCommand(Kvctl kvctl) {
+        this.kvctl = kvctl;
+    }
+
+    /** The command line that undoes exactly the deletion of this range at this revision. */
+    static String ofDeletion(KeyRange range, long revision) {
+        var command = "kvctl undo --revision=" + (revision - 1) + " --until=" + revision;
+        var prefix = range.key().toStringUtf8();
+        // The revisions are enough. The prefix spares the user the right to read all keys.
+        boolean canBeTyped = Escapes.of(range.key()).equals(prefix);
+        return canBeTyped && range.equals(KeyRange.prefix(range.key()))
+                ? command + " --prefix='" + prefix.replace("'", "'\\''") + "'"
+                : command;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (revision < 1 || (until != null && until < revision)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--revision must be at least 1, and --until must not be less than --revision");
+        }
+        var range = KeyRange.prefix(ByteString.copyFrom(prefix, kvctl.words()));
+        try (var client = kvctl.connect()) {
+            long now = client.get(Get.of(range).content(Get.Content.COUNT))
+                    .header()
+                    .revision();
+            long last = until == null ? Math.max(now, revision) : until;
+            if (last > now) {
+                tell("revision " + last + " does not exist yet; the current one is " + now);
+                return 1;
+            }
+            return undo(client, range, last);
+        }
+    }
+
+    private int undo(KvClient client, KeyRange range, long last) throws InterruptedException {
+        try {
+            client.get(Get.of(range).content(Get.Content.COUNT).atRevision(revision));
+            if (until == null && !isDryRun) {
+                tell("undoing the changes up to revision " + last + "; to continue after an interruption, add --until="
+                        + last);
+            }
+            new Undo(client, revision, last, isDryRun ? Undo.Mode.DRY_RUN : Undo.Mode.WRITE, this::note).run(range);
+        } catch (KvException e) {
+            var done = count(Outcome.RESTORED) == 0 || isDryRun
+                    ? ""
+                    : " (keys written back so far: " + count(Outcome.RESTORED) + ")";
+            tell(
+                    e.getMessage().contains("has been compacted")
+                            ? compacted(client, range) + done
+                            : e.getMessage() + done + "; when this is fixed, run the command again with --until="
+                                    + last);
+            return 1;
+        }
+        summarize(last);
+        return count(Outcome.TOO_LARGE) == 0 ? 0 : 1;
+    }
+
+    /** Only a watch reports the revision of the compaction. */
+    private String compacted(KvClient client, KeyRange range) throws InterruptedException {
+        var oldest = "";
+        try (var watcher = client.watch(Watch.of(range).from(revision))) {
+            watcher.next();
+        } catch (HistoryCompactedException e) {
+            oldest = "; the oldest revision that is still stored is " + e.compactRevision();
+        }
+        return "revision " + revision + " has been compacted, so only a backup has its values" + oldest;
+    }
+
+    private void note(ByteString key, Outcome outcome) {
+        counts.merge(outcome, 1L, Long::sum);
+        boolean needsAttention = switch (outcome) {
+            case CHANGED_LATER, LEASE_ENDED, TOO_LARGE -> true;
+            case RESTORED, ALREADY_RESTORED, CREATED -> false;
+        };
+        if (isDryRun || needsAttention) {
+            kvctl.println(
+                    kvctl.style() == Style.JSON
+                            ? Json.of(json -> json.bytes("key", key).string("outcome", name(outcome)))
+                            : name(outcome) + " " + kvctl.printable(key));
+        }
+    }
+
+    private void summarize(long last) {
+        if (kvctl.style() == Style.JSON) {
+            kvctl.println(Json.of(json -> {
+                json.number("revision", revision).number("until", last).flag("dry_run", isDryRun);
+                for (var outcome : Outcome.values()) {
+                    json.literal(name(outcome), Long.toString(count(outcome)));
+                }
+            }));
+            return;
+        }
+        for (var outcome : Outcome.values()) {
+            long count = count(outcome);
+            if (count > 0 || outcome == Outcome.RESTORED) {
+                kvctl.println(count + (count == 1 ? " key " : " keys ") + meaning(outcome, last));
+            }
+        }
+    }
+
+    private String meaning(Outcome outcome, long last) {
+        return switch (outcome) {
+            case RESTORED -> (isDryRun ? "would be " : "") + "written back as of revision " + revision;
+            case ALREADY_RESTORED -> "already as of revision " + revision;
+            case CREATED -> "kept: created after revision " + revision;
+            case CHANGED_LATER -> "not written back: changed after revision " + last;
+            case LEASE_ENDED -> "not written back: the lease has ended";
+            case TOO_LARGE ->
+                "not written back: too large for a transaction; use 'get --rev=" + revision + "' and 'put'";
+        };
+    }
+
+    private long count(Outcome outcome) {
+        return counts.getOrDefault(outcome, 0L);
+    }
+
+    private static String name(Outcome outcome) {
+        return outcome.name().toLowerCase(Locale.ROOT);
+    }
+
+    private void tell(String message) {
+        spec.commandLine().getErr().println("kvctl undo: " + message);
+    }
+}

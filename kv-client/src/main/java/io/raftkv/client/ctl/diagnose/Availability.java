@@ -1,0 +1,228 @@
+package io.raftkv.client.ctl.diagnose;
+
+import io.raftkv.client.Member;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Finds out whether all members run, reach each other and keep their leader. */
+record Availability(Facts facts, Consumer<Finding> findings) {
+    private static final String READ_LOG =
+            "on its machine, 'journalctl -u raft-kv | kvctl diagnose --log=-' shows why it does not run";
+
+    /** Why a member refuses another server, by the label of the metric. */
+    private static final Map<String, String> REFUSALS = Map.of(
+            "other_cluster", "belongs to another cluster",
+            "other_server", "expects another member at this address",
+            "other_version", "uses another version of the protocol",
+            "lost_data", "has lost its data",
+            "tls", "fails in the TLS handshake");
+
+    /** A rolling restart of five members causes no more. */
+    private static final int USUAL_LEADER_CHANGES = 5;
+
+    private static final int USUAL_LEADER_CHANGES_PER_HOUR = 3;
+
+    void check() {
+        if (facts.servers().isEmpty()) {
+            nobodyAnswers();
+            return;
+        }
+        var missing = facts.members().stream()
+                .filter(member -> facts.servers().stream().noneMatch(server -> server.id() == member.id()))
+                .toList();
+        checkLeader(missing);
+        missing.forEach(this::down);
+        facts.strangers().forEach(this::stranger);
+        for (var silence : facts.silent()) {
+            if (missing.stream().noneMatch(member -> Facts.isAt(member, silence.endpoint()))) {
+                report(
+                        Problem.MEMBER_DOWN,
+                        "endpoint " + silence.endpoint() + " does not answer: " + silence.reason(),
+                        "start its server, or remove it from the endpoints of all clients");
+            }
+        }
+        facts.servers().forEach(this::checkRefusals);
+        facts.servers().forEach(this::checkProgress);
+        checkLeaderChanges();
+    }
+
+    private void nobodyAnswers() {
+        var reasons =
+                facts.silent().stream().map(Facts.Silence::reason).distinct().collect(Collectors.joining("; "));
+        var running = facts.silent().stream()
+                .map(silence -> silence.metrics().value("etcd_server_has_leader"))
+                .filter(hasLeader -> !hasLeader.isNaN())
+                .toList();
+        if (running.isEmpty()) {
+            report(
+                    Problem.NO_ANSWER,
+                    "no server answers: " + reasons,
+                    "check --endpoints, and --cacert, --cert and --key if the servers use TLS. If a server is down, "
+                            + READ_LOG);
+        } else if (running.stream().allMatch(hasLeader -> hasLeader == 0)) {
+            report(
+                    Problem.NO_MAJORITY,
+                    "the servers that run have no leader, and do not report their status: " + reasons,
+                    "start the members that are down. A login with a password needs a majority; to learn more, use a"
+                            + " client certificate");
+        } else {
+            report(
+                    Problem.NO_ANSWER,
+                    "the servers run, but do not report their status: " + reasons,
+                    "if the cluster requires users, log in with --user or a client certificate");
+        }
+    }
+
+    private void checkLeader(List<Member> missing) {
+        var stuck = facts.servers().stream()
+                .filter(server -> !server.servesClients())
+                .toList();
+        long voters = facts.members().stream().filter(Availability::votes).count();
+        var lost = missing.stream().filter(Availability::votes).toList();
+        boolean works = facts.servers().stream()
+                .anyMatch(server -> server.servesClients() && server.status().role() == Member.Role.VOTER);
+        if (works) {
+            stuck.forEach(server -> report(
+                    Problem.NO_LEADER,
+                    facts.name(server) + " runs, but cannot serve clients: "
+                            + (server.status().leader() == 0 ? "it has no leader" : server.readFailure()),
+                    "check that it and the other members can reach each other's peer URLs; its log names those that it"
+                            + " cannot reach"));
+        } else if (!lost.isEmpty() && 2L * lost.size() >= voters) {
+            noMajority(lost, voters);
+        } else if (!stuck.isEmpty()) {
+            report(
+                    Problem.NO_LEADER,
+                    "the cluster has no working leader, although these members run: " + facts.names(stuck),
+                    "check that the members can reach each other's peer URLs; their logs name those that they cannot"
+                            + " reach");
+        }
+    }
+
+    private void noMajority(List<Member> lost, long voters) {
+        var best = facts.servers().stream()
+                .max(Comparator.comparingLong(server -> server.status().raftAppliedIndex()))
+                .orElseThrow();
+        report(
+                Problem.NO_MAJORITY,
+                "the cluster has lost its majority and accepts no writes: " + lost.size() + " of " + voters
+                        + " voters do not answer: "
+                        + lost.stream().map(member -> facts.name(member.id())).collect(Collectors.joining(", ")),
+                "start them. If they are lost for good, keep " + facts.name(best)
+                        + " running, which has the latest data: run 'kvctl --endpoints=" + best.endpoint()
+                        + " snapshot save last.db', and restore that to a new cluster");
+    }
+
+    private static boolean votes(Member member) {
+        return member.role() == Member.Role.VOTER;
+    }
+
+    private void down(Member member) {
+        var name = facts.name(member.id());
+        var id = Long.toHexString(member.id());
+        if (member.clientUrls().isEmpty()) {
+            report(
+                    Problem.MEMBER_DOWN,
+                    name + " with the peer URL " + String.join(",", member.peerUrls()) + " has never started",
+                    "start its server, or run 'kvctl member remove " + id + "'");
+            return;
+        }
+        var reason = facts.silent().stream()
+                .filter(silence -> Facts.isAt(member, silence.endpoint()))
+                .map(Facts.Silence::reason)
+                .findFirst()
+                .orElse("it is not at its client URL " + member.clientUrls().getFirst());
+        boolean isHeard = facts.servers().stream()
+                .anyMatch(server -> server.status().isLeader()
+                        && server.metrics().where("peer", id).value("raft_peer_silence_seconds") < 1);
+        if (isHeard) {
+            report(
+                    Problem.MEMBER_DOWN,
+                    name + " answers the leader, but not this client: " + reason,
+                    "check its --advertise-client-urls, its certificate and the firewall, or name it in --endpoints");
+        } else {
+            report(
+                    Problem.MEMBER_DOWN,
+                    name + " is down: " + reason,
+                    "start it; " + READ_LOG + ". If its data is lost, start it with --rebuild-from-peers=" + id);
+        }
+    }
+
+    private void stranger(Server server) {
+        var place = facts.members().stream()
+                .filter(member -> Facts.isAt(member, server.endpoint()))
+                .findFirst();
+        report(
+                Problem.OTHER_CLUSTER,
+                "the server at " + server.endpoint()
+                        + place.map(member -> ", the address of " + facts.name(member.id()) + ",")
+                                .orElse("")
+                        + " belongs to another cluster: " + cluster(server) + ", not "
+                        + cluster(facts.servers().getFirst()),
+                "keep clients away from it, because it has other data. "
+                        + place.map(member -> "Start it with the member's own data directory, or with an empty one and"
+                                        + " --rebuild-from-peers=" + Long.toHexString(member.id()))
+                                .orElse("To make it a member, use 'kvctl member add' and an empty data directory"));
+    }
+
+    private static String cluster(Server server) {
+        return Long.toHexString(server.status().header().clusterId());
+    }
+
+    private void checkRefusals(Server server) {
+        for (var refused : server.recent().all("raft_transport_refused_streams_total")) {
+            var reason = REFUSALS.get(refused.label("reason"));
+            if (reason != null && refused.value() > 0) {
+                report(
+                        Problem.PEER_REFUSED,
+                        facts.name(server) + " refuses connections of a server that " + reason,
+                        "look for 'refused a connection' in its log, which names the server");
+            }
+        }
+    }
+
+    /** Under load every member lags a little. This one still lacks what was committed at the first question. */
+    private void checkProgress(Server server) {
+        long committed = facts.servers().stream()
+                .mapToLong(other -> other.earlierStatus().raftIndex())
+                .max()
+                .orElse(0);
+        long behind = committed - server.status().raftAppliedIndex();
+        var ownReport = server.status().errors().stream()
+                .filter(error -> error.endsWith(Resources.BEHIND))
+                .findFirst();
+        if (server.status().leader() != 0 && (behind > 0 || ownReport.isPresent())) {
+            report(
+                    Problem.MEMBER_BEHIND,
+                    facts.name(server) + " is " + ownReport.orElse(behind + Resources.BEHIND),
+                    "if the number does not fall, look for a full or slow disk, or a slow network");
+        }
+    }
+
+    private void checkLeaderChanges() {
+        for (var server : facts.servers()) {
+            var metrics = server.metrics();
+            double seen = metrics.value("etcd_server_leader_changes_seen_total");
+            // Older servers count up to three times for each leader.
+            boolean isInflated = metrics.all("raft_leaders_seen_total").isEmpty()
+                    && !metrics.all("raft_leader_changes_total").isEmpty();
+            double changes = (isInflated ? Math.ceil(seen / 3) : seen) - 1;
+            double hours = (facts.now().getEpochSecond() - metrics.value("process_start_time_seconds")) / 3600;
+            if (changes > USUAL_LEADER_CHANGES && changes > USUAL_LEADER_CHANGES_PER_HOUR * hours) {
+                report(
+                        Problem.LEADER_CHANGES,
+                        "the leader has changed " + (long) changes + " times since " + facts.name(server) + " started "
+                                + Math.round(hours * 60) + " min ago",
+                        "look for slow disks, a slow network or busy processors, or raise --election-timeout");
+                return;
+            }
+        }
+    }
+
+    private void report(Problem problem, String cause, String remedy) {
+        findings.accept(new Finding(problem, cause, remedy));
+    }
+}

@@ -1,0 +1,51 @@
+package io.raftkv.client.ctl.diagnose;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Finds certificates of servers that are not valid, or expire soon. */
+record Certificates(Facts facts, Consumer<Finding> findings) {
+    private static final Duration SOON = Duration.ofDays(14);
+
+    void check() {
+        facts.certificates().forEach((endpoint, validity) -> {
+            var owner = facts.name(endpoint);
+            if (facts.now().isBefore(validity.from())) {
+                findings.accept(new Finding(
+                        Problem.CERTIFICATE_INVALID,
+                        "the certificate that " + owner + " shows to clients is not valid before " + validity.from(),
+                        "check the clocks of this machine and of the one that signed the certificate"));
+            }
+            checkExpiry(owner, "client", validity.until(), soon(validity));
+        });
+        for (var server : facts.servers()) {
+            var shown = facts.certificates().get(server.endpoint());
+            for (var file : server.metrics().all("raftkv_certificate_expiry_timestamp_seconds")) {
+                var until = Instant.ofEpochMilli((long) (file.value() * 1000));
+                checkExpiry(facts.name(server), file.label("port"), until, shown == null ? SOON : soon(shown));
+            }
+        }
+    }
+
+    /** Programs renew short-lived certificates when a third of the time is left. */
+    private static Duration soon(Facts.Validity validity) {
+        return Collections.min(List.of(
+                SOON, Duration.between(validity.from(), validity.until()).dividedBy(4)));
+    }
+
+    private void checkExpiry(String owner, String port, Instant until, Duration soon) {
+        boolean isPeer = port.equals("peer");
+        var certificate = "the certificate that " + owner + " shows to " + (isPeer ? "other members" : "clients");
+        var remedy = "sign a new one, and replace the files of "
+                + (isPeer ? "--peer-cert-file and --peer-key-file" : "--cert-file and --key-file")
+                + "; the server needs no restart";
+        if (facts.now().isAfter(until)) {
+            findings.accept(new Finding(Problem.CERTIFICATE_INVALID, certificate + " expired on " + until, remedy));
+        } else if (facts.now().plus(soon).isAfter(until)) {
+            findings.accept(new Finding(Problem.CERTIFICATE_EXPIRES, certificate + " expires on " + until, remedy));
+        }
+    }
+}

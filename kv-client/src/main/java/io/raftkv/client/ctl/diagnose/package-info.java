@@ -1,0 +1,6 @@
+/**
+ * {@code kvctl diagnose} for running clusters. {@link io.raftkv.client.ctl.diagnose.Survey} gathers facts, and {@link
+ * io.raftkv.client.ctl.diagnose.Diagnosis} judges them without any input or output. A fact that a server does not
+ * report, because it is older or an etcd, never leads to a finding.
+ */
+package io.raftkv.client.ctl.diagnose;

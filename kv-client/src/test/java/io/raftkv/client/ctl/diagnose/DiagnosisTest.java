@@ -1,0 +1,317 @@
+package io.raftkv.client.ctl.diagnose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.HashKvResult;
+import io.raftkv.client.Header;
+import io.raftkv.client.Member;
+import io.raftkv.client.MemberStatus;
+import io.raftkv.client.ctl.Report;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Each test changes the facts about a healthy cluster of three members, whose leader is the first. */
+class DiagnosisTest {
+    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+    private static final String STARTED_AN_HOUR_AGO = "process_start_time_seconds " + (NOW.getEpochSecond() - 3600);
+    private static final String FORCES = "etcd_disk_wal_fsync_duration_seconds_bucket";
+
+    private final Draft a = new Draft(0xa, "a");
+    private final Draft b = new Draft(0xb, "b");
+    private final Draft c = new Draft(0xc, "c");
+    private final List<Draft> all = List.of(a, b, c);
+    private final Map<Endpoint, Facts.Validity> certificates = new HashMap<>();
+    private final Map<Long, HashKvResult> hashes = new HashMap<>();
+
+    @Test
+    void missingMetricsLeadToNoFinding() {
+        a.metrics =
+                "raftkv_build_info{version=\"1.0\",commit=\"abc\"} 1\nraftkv_setting_info{flag=\"f\",value=\"1\"} 1";
+        b.metrics = "raftkv_disk_free_bytes NaN\nraftkv_peer_clock_offset_seconds{peer=\"a\"} NaN\n<html>\nx{ 1";
+
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aMemberThatIsDownIsDistinguishedFromOneThatOnlyThisClientCannotReach() {
+        c.isDown = true;
+        assertOnly(Problem.MEMBER_DOWN, "c (c) is down: refused");
+
+        a.metrics = "raft_peer_silence_seconds{peer=\"c\"} 0.05";
+        assertOnly(Problem.MEMBER_DOWN, "answers the leader, but not this client");
+    }
+
+    @Test
+    void aLostMajorityComesBeforeItsMembersAndNamesTheSurvivor() {
+        a.isDown = true;
+        b.isDown = true;
+        c.leader = 0;
+
+        assertThat(problems()).containsExactly(Problem.NO_MAJORITY, Problem.MEMBER_DOWN, Problem.MEMBER_DOWN);
+        assertThat(findings().getFirst().remedy()).contains("--endpoints=c:2379 snapshot save");
+    }
+
+    @Test
+    void membersThatOnlyThisClientCannotReachAreNoLostMajority() {
+        b.isDown = true;
+        c.isDown = true;
+
+        assertThat(problems()).containsOnly(Problem.MEMBER_DOWN);
+    }
+
+    @Test
+    void aMemberWithoutALeaderIsDistinguishedFromAClusterWithoutOne() {
+        c.leader = 0;
+        assertOnly(Problem.NO_LEADER, "c (c) runs, but cannot serve clients");
+
+        all.forEach(each -> each.leader = 0);
+        assertOnly(Problem.NO_LEADER, "the cluster has no working leader");
+    }
+
+    @Test
+    void serversThatRefuseTheUserAreNotReportedAsDown() {
+        all.forEach(each -> each.isDown = true);
+        assertOnly(Problem.NO_ANSWER, "no server answers");
+
+        a.metrics = "etcd_server_has_leader 1";
+        assertOnly(Problem.NO_ANSWER, "the servers run");
+
+        a.metrics = "etcd_server_has_leader 0";
+        assertOnly(Problem.NO_MAJORITY, "have no leader");
+    }
+
+    @Test
+    void aServerOfAnotherClusterComesBeforeTheMemberThatItReplaces() {
+        c.cluster = 2;
+
+        assertThat(problems()).containsExactly(Problem.OTHER_CLUSTER, Problem.MEMBER_DOWN);
+    }
+
+    @Test
+    void anAlarmIsReportedOnceAndAFullDiskIsNoAlarm() {
+        all.forEach(each -> each.errors = List.of("memberID:11  alarm:NOSPACE "));
+        assertOnly(Problem.ALARM, "the store of b (b) has reached its quota");
+
+        all.forEach(each -> each.errors = List.of());
+        b.errors = List.of("ALARM NOSPACE: the disk has 3 MiB left. Free some space");
+        b.metrics = "raftkv_disk_free_bytes 3e6\ngrpc_server_handled_total{grpc_code=\"ResourceExhausted\"} 7";
+        assertOnly(Problem.DISK_FULL, "the disk of b (b) is full");
+    }
+
+    @Test
+    void anUnknownErrorIsPassedOn() {
+        b.errors = List.of("something new");
+
+        assertOnly(Problem.SERVER_ERROR, "something new");
+    }
+
+    @Test
+    void aSmallDiskThatIsMostlyEmptyHasEnoughSpace() {
+        b.metrics = "raftkv_disk_free_bytes 5e8\nraftkv_disk_size_bytes 6e8";
+        assertThat(findings()).isEmpty();
+
+        b.metrics = "raftkv_disk_free_bytes 5e8\nraftkv_disk_size_bytes 6e10";
+        assertOnly(Problem.LITTLE_SPACE, "500 MB");
+    }
+
+    @Test
+    void aSlowDiskComesBeforeTheLagThatItCauses() {
+        c.earlierMetrics = forces(1000, 1000);
+        c.metrics = forces(1001, 1010);
+        c.applied = 60;
+
+        assertThat(problems()).containsExactly(Problem.SLOW_DISK, Problem.MEMBER_BEHIND);
+    }
+
+    @Test
+    void neitherOutliersNorThePastMakeADiskSlow() {
+        b.earlierMetrics = forces(100, 100);
+        b.metrics = forces(100, 101);
+        c.earlierMetrics = forces(0, 100);
+        c.metrics = forces(10, 110);
+
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void onlyCurrentRefusalsCount() {
+        var refusals = "raft_transport_refused_streams_total{reason=\"tls\"} %d\n"
+                + "grpc_server_handled_total{grpc_code=\"ResourceExhausted\"} %<d";
+        a.earlierMetrics = refusals.formatted(5);
+        a.metrics = refusals.formatted(5);
+        assertThat(findings()).isEmpty();
+
+        a.metrics = refusals.formatted(6);
+        assertThat(problems()).containsExactly(Problem.PEER_REFUSED, Problem.OVERLOAD);
+    }
+
+    @Test
+    void anExpiredCertificateComesBeforeTheSilenceThatItCauses() {
+        c.isDown = true;
+        certificates.put(c.endpoint(), new Facts.Validity(NOW.minus(Duration.ofDays(365)), NOW.minusSeconds(1)));
+
+        assertThat(problems()).containsExactly(Problem.CERTIFICATE_INVALID, Problem.MEMBER_DOWN);
+    }
+
+    @Test
+    void aCertificateExpiresSoonInProportionToItsLifetime() {
+        var until = NOW.plus(Duration.ofDays(1));
+        c.metrics = "raftkv_certificate_expiry_timestamp_seconds{port=\"client\"} " + until.getEpochSecond();
+        certificates.put(c.endpoint(), new Facts.Validity(NOW.minus(Duration.ofDays(1)), until));
+        assertThat(findings()).isEmpty();
+
+        certificates.put(c.endpoint(), new Facts.Validity(NOW.minus(Duration.ofDays(365)), until));
+        assertOnly(Problem.CERTIFICATE_EXPIRES, "expires on 2030-01-02");
+    }
+
+    @Test
+    void theWrongClockIsTheOneThatDiffersFromMostOthers() {
+        var offset = "raftkv_peer_clock_offset_seconds{peer=\"%s\"} %s\n";
+        a.metrics = offset.formatted("c", 30) + offset.formatted("b", 0);
+        b.metrics = offset.formatted("c", 30) + offset.formatted("a", 0);
+        c.metrics = offset.formatted("a", -30) + offset.formatted("b", -30);
+
+        assertOnly(Problem.CLOCK, "the clock of c (c) is 30.0 s ahead of that of a (a), b (b)");
+    }
+
+    @Test
+    void versionsAreComparedAsNumbers() {
+        all.forEach(each -> each.metrics = "raftkv_build_info{version=\"0.10.0\"} 1");
+        b.metrics = "raftkv_build_info{version=\"0.9.0\"} 1";
+        assertOnly(Problem.VERSIONS_DIFFER, "the version of b (b) is behind");
+
+        b.metrics = "raftkv_build_info{version=\"0.10.0-SNAPSHOT\"} 1";
+        assertOnly(Problem.VERSIONS_DIFFER, "the version of b (b) is behind");
+    }
+
+    @Test
+    void flagsAndNamesThatDoNotFitAreNamed() {
+        all.forEach(each -> each.metrics = "raftkv_setting_info{flag=\"max-txn-ops\",value=\"128\"} 1");
+        c.metrics = "raftkv_setting_info{flag=\"max-txn-ops\",value=\"5\"} 1";
+        assertOnly(Problem.FLAGS_DIFFER, "--max-txn-ops differs: 5 on c (c); 128 on a (a), b (b)");
+
+        c.metrics = "";
+        c.name = "a";
+        assertOnly(Problem.DUPLICATE_NAME, "2 members have the name a");
+    }
+
+    @Test
+    void hashesAreOnlyComparedAfterTheSameCompaction() {
+        all.forEach(each -> hashes.put(each.id, new HashKvResult(each.header(), 1, 5, 10)));
+        hashes.put(c.id, new HashKvResult(c.header(), 2, 6, 10));
+        assertThat(findings()).isEmpty();
+
+        hashes.put(c.id, new HashKvResult(c.header(), 2, 5, 10));
+        assertOnly(Problem.DATA_DIFFERS, "hash 2 on c (c)");
+    }
+
+    @Test
+    void theLeaderChangesOfOlderServersAreNotOverrated() {
+        a.metrics = "etcd_server_leader_changes_seen_total 12\nraft_leader_changes_total 12";
+        assertThat(findings()).isEmpty();
+
+        a.metrics = "etcd_server_leader_changes_seen_total 12";
+        assertOnly(Problem.LEADER_CHANGES, "11 times since a (a) started 60 min ago");
+    }
+
+    @Test
+    void theBusiestClientIsAProblemOnlyIfItsRateOnAllMembersIsHighAndDominates() {
+        var rates = "raftkv_client_requests_per_second{address=\"10.0.0.9\",user=\"x\\\"}, y\"} %d\n"
+                + "raftkv_requests_per_second %d";
+        all.forEach(each -> each.metrics = rates.formatted(400, 4000));
+        assertOnly(Problem.LOAD, "user x\"}, y at 10.0.0.9 makes 1200 requests a second, 10 % of all");
+
+        all.forEach(each -> each.metrics = rates.formatted(400, 400));
+        assertOnly(Problem.RUNAWAY_CLIENT, "100 % of all");
+    }
+
+    @Test
+    void watchesAndLeasesAreAProblemOnlyNearTheirLimits() {
+        all.forEach(each -> each.metrics = "raftkv_leases 5000");
+        assertOnly(Problem.LOAD, "5000 leases");
+
+        all.forEach(each -> each.metrics = "");
+        b.metrics = "raftkv_watches 25000";
+        assertOnly(Problem.NEAR_LIMIT, "25000 watches");
+    }
+
+    private static String forces(int fast, int total) {
+        return FORCES + "{le=\"0.128\"} " + fast + "\n" + FORCES + "{le=\"+Inf\"} " + total;
+    }
+
+    private void assertOnly(Problem problem, String partOfCause) {
+        assertThat(problems()).containsExactly(problem);
+        assertThat(findings().getFirst().cause()).contains(partOfCause);
+    }
+
+    private List<Problem> problems() {
+        return findings().stream().map(Finding::problem).toList();
+    }
+
+    private List<Finding> findings() {
+        var servers = new ArrayList<Server>();
+        var strangers = new ArrayList<Server>();
+        var silent = new ArrayList<Facts.Silence>();
+        for (var draft : all) {
+            if (draft.isDown) {
+                silent.add(new Facts.Silence(draft.endpoint(), "refused", Metrics.parse(draft.metrics)));
+            } else {
+                (draft.cluster == 1 ? servers : strangers).add(draft.server());
+            }
+        }
+        var members = Stream.of(a, b, c).map(Draft::member).toList();
+        var facts = new Facts(NOW, members, servers, strangers, silent, certificates, hashes, List.of());
+        return new Report("", new Diagnosis(facts).findings(1000)).findings();
+    }
+
+    private static final class Draft {
+        private final long id;
+        private final String host;
+        private String name;
+        private boolean isDown;
+        private long cluster = 1;
+        private long leader = 0xa;
+        private long applied = 100;
+        private List<String> errors = List.of();
+        private String earlierMetrics = "";
+        private String metrics = "";
+
+        Draft(long id, String name) {
+            this.id = id;
+            this.host = name;
+            this.name = name;
+        }
+
+        Endpoint endpoint() {
+            return new Endpoint(host, 2379);
+        }
+
+        Header header() {
+            return new Header(cluster, id, 10, 2);
+        }
+
+        Member member() {
+            return new Member(
+                    id, name, List.of("http://" + host + ":2380"), List.of("http://" + endpoint()), Member.Role.VOTER);
+        }
+
+        Server server() {
+            var status =
+                    new MemberStatus(header(), "3.7.0", 1, 1, leader, 2, applied, applied, Member.Role.VOTER, errors);
+            return new Server(
+                    endpoint(),
+                    status,
+                    status,
+                    Metrics.parse(STARTED_AN_HOUR_AGO + "\n" + earlierMetrics),
+                    Metrics.parse(STARTED_AN_HOUR_AGO + "\n" + metrics),
+                    "");
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftkv.server.diagnose;
+
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.server.members.ClusterIdentity;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** The facts about a data directory. */
+sealed interface Directory {
+
+    Path path();
+
+    /** It does not exist, or contains no data of a member. */
+    record Empty(Path path) implements Directory {}
+
+    /** It could not be examined, which says nothing about its data. */
+    record Unreadable(Path path, String reason) implements Directory {}
+
+    /**
+     * A server would refuse it.
+     *
+     * @param owner null if that is unknown, too
+     */
+    record Damaged(Path path, @Nullable ClusterIdentity owner, String reason) implements Directory {}
+
+    /**
+     * A server can start with it.
+     *
+     * @param lastEntry the end of the log
+     * @param members the latest configuration in the log
+     * @param appliedIndex the last entry that the store contains
+     * @param revision that of the store
+     */
+    record Intact(
+            Path path,
+            ClusterIdentity owner,
+            LogPosition lastEntry,
+            Configuration members,
+            long appliedIndex,
+            long revision)
+            implements Directory {}
+}

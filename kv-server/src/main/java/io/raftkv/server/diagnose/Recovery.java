@@ -1,0 +1,141 @@
+package io.raftkv.server.diagnose;
+
+import io.raftkv.client.ctl.diagnose.Finding;
+import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.server.diagnose.Directory.Intact;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Judges the facts about data directories: what is wrong with them, and how to get the cluster back. */
+final class Recovery {
+    /** Raft's order of logs. */
+    private static final Comparator<Intact> BY_LOG = Comparator.<Intact>comparingLong(
+                    directory -> directory.lastEntry().term())
+            .thenComparingLong(directory -> directory.lastEntry().index());
+
+    /** Without a majority, a member applies no further entries, so its snapshot contains only what its store does. */
+    private static final Comparator<Intact> BY_STORE =
+            Comparator.comparingLong(Intact::appliedIndex).thenComparing(BY_LOG);
+
+    private final List<Finding> findings = new ArrayList<>();
+
+    private Recovery() {}
+
+    static List<Finding> judge(List<Directory> directories) {
+        var recovery = new Recovery();
+        directories.forEach(recovery::describe);
+        recovery.compare(directories.stream()
+                .filter(Intact.class::isInstance)
+                .map(Intact.class::cast)
+                .toList());
+        return recovery.findings;
+    }
+
+    private void describe(Directory directory) {
+        switch (directory) {
+            case Directory.Empty(var path) ->
+                report(
+                        Problem.DATA_LOST,
+                        path + " contains no data of a member",
+                        "check the path, and that its disk is mounted. If the data is lost, start the server with"
+                                + " --rebuild-from-peers=ID; 'kvctl member list' shows the id");
+            case Directory.Unreadable(var path, var reason) ->
+                report(
+                        Problem.NO_ANSWER,
+                        path + " cannot be examined: " + reason,
+                        "for a running server, use 'kvctl diagnose' without --data-dir. Otherwise run this command"
+                                + " with the server's user and version, and with room for a copy of 'raft' in the"
+                                + " temporary directory");
+            case Directory.Damaged(var path, var owner, var reason) ->
+                report(
+                        Problem.DATA_DAMAGED,
+                        "the data" + (owner == null ? "" : " of " + owner.name()) + " in " + path + " is damaged: "
+                                + reason.replaceFirst("(\\. Re(build|store) |\\. Check |; stop this server).*", ""),
+                        "while a majority of the members runs, start this one with --rebuild-from-peers="
+                                + (owner == null ? "ID" : owner.hexMemberId()));
+            case Intact intact ->
+                report(
+                        Problem.DIRECTORY,
+                        intact.path() + " is intact: " + intact.owner() + "; the store has revision "
+                                + intact.revision() + " and entry " + intact.appliedIndex() + ", the log ends at entry "
+                                + intact.lastEntry().index() + " of term "
+                                + intact.lastEntry().term(),
+                        "");
+        }
+    }
+
+    private void compare(List<Intact> all) {
+        var clusters = group(all, directory -> directory.owner().hexClusterId());
+        var cluster = clusters.stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+        if (cluster.isEmpty()) {
+            return;
+        }
+        for (var other : all) {
+            if (!cluster.contains(other)) {
+                report(
+                        Problem.OTHER_CLUSTER,
+                        other.path() + " belongs to another cluster than " + paths(cluster) + ": "
+                                + other.owner().hexClusterId() + ", not "
+                                + cluster.getFirst().owner().hexClusterId(),
+                        "do not start servers with both; a cluster that was restored from a backup has a new id");
+            }
+        }
+        for (var namesakes : group(cluster, directory -> directory.owner().name())) {
+            if (namesakes.size() > 1) {
+                report(
+                        Problem.DUPLICATE_NAME,
+                        paths(namesakes) + " all belong to a member with the name "
+                                + namesakes.getFirst().owner().name(),
+                        "if one is a copy, use only the latest, "
+                                + namesakes.stream().max(BY_LOG).orElseThrow().path()
+                                + ": an older one has forgotten votes and writes");
+            }
+        }
+        advise(cluster);
+    }
+
+    private void advise(List<Intact> cluster) {
+        var members = cluster.stream().max(BY_LOG).orElseThrow().members();
+        var voters = cluster.stream()
+                .filter(directory -> members.isVoter(directory.owner().memberId()))
+                .toList();
+        if (!voters.isEmpty()
+                && members.isMajority(
+                        id -> voters.stream().anyMatch(voter -> voter.owner().memberId() == id))) {
+            report(
+                    Problem.RECOVERY,
+                    "a majority of the " + members.voters().size() + " voters has intact data: " + paths(voters),
+                    "start their servers as usual; no backup is needed. Then rebuild the other members, if any are"
+                            + " lost");
+            return;
+        }
+        var best = cluster.stream().max(BY_STORE).orElseThrow();
+        long unapplied = best.lastEntry().index() - best.appliedIndex();
+        report(
+                Problem.RECOVERY,
+                "the best member to recover from is " + best.owner().name() + " in " + best.path() + ", with revision "
+                        + best.revision() + "; the intact directories here are not a majority of the voters",
+                "start the other members if you can, because then nothing is lost. If a majority is lost for good, start"
+                        + " this server alone, run 'kvctl snapshot save', and restore that to a new cluster."
+                        + (unapplied == 0 ? "" : " The snapshot lacks the last " + unapplied + " entries of its log.")
+                        + " Use a backup instead if it has a later revision");
+    }
+
+    private static List<List<Intact>> group(List<Intact> all, Function<Intact, String> property) {
+        return List.copyOf(all.stream()
+                .collect(Collectors.groupingBy(property, LinkedHashMap::new, Collectors.toList()))
+                .values());
+    }
+
+    private static String paths(List<Intact> directories) {
+        return directories.stream().map(each -> each.path().toString()).collect(Collectors.joining(", "));
+    }
+
+    private void report(Problem problem, String cause, String remedy) {
+        findings.add(new Finding(problem, cause, remedy));
+    }
+}

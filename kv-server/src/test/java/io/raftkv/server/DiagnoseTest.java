@@ -1,0 +1,106 @@
+package io.raftkv.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.client.ctl.KvctlRun;
+import io.raftkv.server.backup.command.Kvutl;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that {@code diagnose} gathers the facts of a real server. The script {@code .ci/diagnose} breaks clusters. */
+class DiagnoseTest {
+    private static Path original;
+    private static List<String> whileRunning;
+
+    @TempDir
+    Path copy;
+
+    @BeforeAll
+    static void runAServer(@TempDir Path directory) {
+        var place = TestServers.place("n1");
+        try (var servers = new TestServers(directory);
+                var client = TestServers.client(List.of(place))) {
+            servers.form(List.of(place));
+            client.put("key", "value");
+            original = servers.dataDir(place);
+            var endpoints = "--endpoints=" + TestServers.place("none").endpoint() + "," + place.endpoint();
+            whileRunning = KvctlRun.of(List.of("diagnose", endpoints, "--interval=1ms", "--command-timeout=1m"))
+                    .out();
+        }
+    }
+
+    @Test
+    void anEndpointWithoutAServerIsNamedAndAllFactsOfTheOtherAreRead() {
+        assertThat(whileRunning.getFirst()).startsWith("WARNING: endpoint 127.0.0.1:");
+        assertThat(whileRunning).noneMatch(line -> line.contains("not checked"));
+    }
+
+    @Test
+    void anIntactDirectoryIsDescribedAndNotChanged() throws IOException {
+        var before = state(original);
+
+        assertThat(diagnose(original, 0)).contains("is intact", "the store has revision 2");
+        assertThat(state(original)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"member", "raft/identity", "raft/vote", "store/CURRENT", ".sst"})
+    void aDamagedFileIsFoundAndNotRepaired(String ending) throws IOException {
+        for (var file : tree(original)) {
+            var target = copy.resolve(original.relativize(file));
+            if (Files.isDirectory(file)) {
+                Files.createDirectories(target);
+                continue;
+            }
+            var bytes = Files.readAllBytes(file);
+            if (file.toString().endsWith(ending)) {
+                Arrays.fill(bytes, 0, ending.equals(".sst") ? 8 : bytes.length, (byte) 0xff);
+            }
+            Files.write(target, bytes);
+        }
+        var before = state(copy);
+
+        assertThat(diagnose(copy, 1)).startsWith("CRITICAL: the data").contains("is damaged");
+        assertThat(state(copy)).isEqualTo(before);
+    }
+
+    @Test
+    void aMissingDirectoryIsNotCreated() {
+        assertThat(diagnose(copy.resolve("missing"), 1)).contains("contains no data");
+        assertThat(copy).isEmptyDirectory();
+    }
+
+    private static String diagnose(Path directory, int expectedCode) {
+        var out = new ByteArrayOutputStream();
+        var stream = new PrintStream(out, true, UTF_8);
+        int code = Kvutl.run(new String[] {"diagnose", "--data-dir=" + directory}, stream, stream);
+        assertThat(code).as(out.toString(UTF_8)).isEqualTo(expectedCode);
+        return out.toString(UTF_8);
+    }
+
+    private static List<String> state(Path root) throws IOException {
+        var state = new ArrayList<String>();
+        for (var file : tree(root)) {
+            state.add(file + " " + Files.getLastModifiedTime(file) + " " + Files.size(file));
+        }
+        return state;
+    }
+
+    private static List<Path> tree(Path root) throws IOException {
+        try (var files = Files.walk(root)) {
+            return files.sorted().toList();
+        }
+    }
+}

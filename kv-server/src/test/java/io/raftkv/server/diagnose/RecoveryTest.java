@@ -1,0 +1,55 @@
+package io.raftkv.server.diagnose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.client.ctl.Report;
+import io.raftkv.client.ctl.diagnose.Finding;
+import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.server.members.ClusterIdentity;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RecoveryTest {
+    private static final Configuration FIVE = Configuration.of(1L, 2L, 3L, 4L, 5L);
+
+    @Test
+    void anIntactMajorityOnlyHasToBeStarted() {
+        assertThat(first(intact(7, 1, 10, 10), intact(7, 2, 10, 10), intact(7, 3, 10, 10))
+                        .cause())
+                .startsWith("a majority of the 5 voters has intact data");
+    }
+
+    @Test
+    void withoutAMajorityTheBestMemberIsTheOneWithTheLatestStore() {
+        var advice = first(intact(7, 1, 30, 10), intact(7, 2, 25, 20));
+
+        assertThat(advice.cause()).startsWith("the best member to recover from is n2");
+        assertThat(advice.remedy()).contains("lacks the last 5 entries");
+    }
+
+    @Test
+    void neitherCopiesNorOtherClustersMakeAMajority() {
+        var findings = judge(intact(7, 1, 10, 10), intact(7, 2, 10, 10), intact(7, 2, 9, 9), intact(8, 3, 99, 99));
+
+        assertThat(findings)
+                .extracting(Finding::problem)
+                .startsWith(Problem.OTHER_CLUSTER, Problem.DUPLICATE_NAME, Problem.RECOVERY);
+        assertThat(findings.get(2).cause()).contains("with revision 10", "not a majority");
+    }
+
+    private static Finding first(Directory... directories) {
+        return judge(directories).getFirst();
+    }
+
+    private static List<Finding> judge(Directory... directories) {
+        return new Report("", Recovery.judge(List.of(directories))).findings();
+    }
+
+    private static Directory intact(long cluster, long id, long lastIndex, long applied) {
+        var owner = new ClusterIdentity(cluster, id, "n" + id, ClusterIdentity.Origin.FOUNDER, "", List.of());
+        return new Directory.Intact(Path.of("d" + id), owner, new LogPosition(lastIndex, 1), FIVE, applied, applied);
+    }
+}

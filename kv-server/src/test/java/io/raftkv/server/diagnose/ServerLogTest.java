@@ -1,0 +1,74 @@
+package io.raftkv.server.diagnose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.client.ctl.diagnose.Finding;
+import io.raftkv.client.ctl.diagnose.Problem;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ServerLogTest {
+    private static final String STARTED = line("INFO", "server started name=n1");
+    private static final String SWAPPED =
+            "kv-server: data directory d belongs to member 1 (n2) of cluster 3, not to n1, token t; check --data-dir";
+    private static final String FULL = line("WARN", "refusing writes, except those that free space: the disk is full");
+
+    @Test
+    void theLatestRefusalCountsWhateverItsPrefixIs() {
+        assertThat(problems("kv-server: port 2379 is in use", "Jan 01 10:00:00 host kv-server[7]: " + SWAPPED))
+                .containsExactly(Problem.WRONG_DIRECTORY);
+        assertThat(problems(SWAPPED, "kv-server: port 2379 is in use")).containsExactly(Problem.SERVER_FAILED);
+        assertThat(problems("Terminating due to java.lang.OutOfMemoryError: Java heap space"))
+                .containsExactly(Problem.SERVER_FAILED);
+    }
+
+    @Test
+    void aSuccessfulStartEndsAllProblemsExceptThoseOfItsOwnCertificates() {
+        var expired = line("WARN", "the certificate c (--cert-file) expired on 2020-01-01 and is refused");
+
+        assertThat(problems(SWAPPED, FULL, expired, STARTED)).containsExactly(Problem.CERTIFICATE_INVALID);
+        assertThat(problems(expired.replace("2030", "2029"), STARTED)).isEmpty();
+    }
+
+    @Test
+    void aProblemWhoseEndIsLoggedIsNotReported() {
+        var lost = line("WARN", "cannot reach peer, will keep trying peer=%s lane=CONSENSUS");
+
+        assertThat(problems(
+                        STARTED,
+                        FULL,
+                        line("INFO", "lost the leader"),
+                        lost.formatted("a"),
+                        lost.formatted("b"),
+                        line("INFO", "connected to peer peer=a lane=CONSENSUS"),
+                        line("INFO", "found the leader"),
+                        line("INFO", "disk has room again, accepting writes")))
+                .containsExactly(Problem.MEMBER_DOWN);
+    }
+
+    @Test
+    void neitherTheStartScriptNorQuotedTextIsAProblem() {
+        assertThat(problems(
+                        STARTED,
+                        "kv-server: preparing for the first start, which takes about 15 s",
+                        "{\"key\":\" " + SWAPPED + "\"}",
+                        "{\"key\":\"" + FULL + "\"}",
+                        line("WARN", "slow request key=\"No space left on device, 'A damaged member'\"")))
+                .isEmpty();
+    }
+
+    @Test
+    void aFileThatIsNoLogIsNotHealthy() {
+        assertThat(problems("-- No entries --")).containsExactly(Problem.NO_ANSWER);
+    }
+
+    private static String line(String level, String message) {
+        return "2030-01-01T00:00:00.000Z %-5s Part - %s".formatted(level, message);
+    }
+
+    private static List<Problem> problems(String... lines) {
+        var log = new ServerLog("n1.log");
+        List.of(lines).forEach(log::read);
+        return log.findings().stream().map(Finding::problem).toList();
+    }
+}
