@@ -55,6 +55,7 @@ final class Applier<R> implements LoopBody {
 
     private final StateMachine<R> stateMachine;
     private final RaftMetrics metrics;
+    private final Environment environment;
     private final Runnable onRoom;
     private final Loop loop;
 
@@ -89,6 +90,7 @@ final class Applier<R> implements LoopBody {
         this.appliedIndex = appliedIndex;
         this.maxBytesAhead = maxBytesAhead;
         this.metrics = metrics;
+        this.environment = environment;
         this.onRoom = onRoom;
         this.loop = environment.newLoop("raft-applier", new FailStop(this, onFailure));
     }
@@ -208,7 +210,9 @@ final class Applier<R> implements LoopBody {
 
     private List<R> apply(List<LogEntry> commands, List<@Nullable CompletableFuture<R>> waiting) {
         try {
+            long begin = environment.nanoTime();
             List<R> results = stateMachine.apply(commands, position -> waiting.get(position) != null);
+            metrics.stateMachineTook(environment.nanoTime() - begin);
             Invariants.check(
                     results.size() == commands.size(),
                     () -> "the state machine answered " + results.size() + " of " + commands.size() + " commands");

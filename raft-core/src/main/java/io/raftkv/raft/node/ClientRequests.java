@@ -86,6 +86,11 @@ final class ClientRequests<R> {
         return arrivals.size();
     }
 
+    /** The number of proposals that are not committed yet. Other threads may see an older number; meant for metrics. */
+    int pendingProposals() {
+        return proposals.size();
+    }
+
     RaftException overloaded() {
         return new RaftException.Overloaded(
                 "more than " + config.maxPendingRequests() + " requests are waiting on this server; try again later");

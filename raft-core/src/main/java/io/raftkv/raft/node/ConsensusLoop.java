@@ -136,6 +136,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 config.addresses(),
                 changed -> metrics.observePeers(changed, this::status, environment::nanoTime));
         metrics.observe(this::status);
+        metrics.pendingProposals(requests::pendingProposals);
         metrics.queue("messages", messages::size);
         metrics.queue("requests", requests::waiting);
         metrics.queue("writes", writer::waiting);
@@ -207,6 +208,11 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     /** See {@link RaftNode#entriesBehind()}. */
     long entriesBehind() {
         return lag.entries(applier.appliedIndex(), environment.nanoTime());
+    }
+
+    /** See {@link RaftNode#diskNanos()}. */
+    long diskNanos() {
+        return writer.forcingNanos();
     }
 
     Raft raft() {

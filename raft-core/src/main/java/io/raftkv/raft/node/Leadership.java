@@ -14,6 +14,7 @@ final class Leadership {
     private final RaftMetrics metrics;
     private long leader;
     private long term;
+    private long lastTermWithLeader;
     private RoleName role = RoleName.FOLLOWER;
 
     Leadership(Raft raft, RaftMetrics metrics) {
@@ -42,6 +43,10 @@ final class Leadership {
         Change change = leader == 0 ? Change.FOUND : Change.LOST;
         leader = raft.leader();
         term = raft.currentTerm();
+        if (leader != 0 && term != lastTermWithLeader) {
+            lastTermWithLeader = term;
+            metrics.sawLeader();
+        }
         return change;
     }
 

@@ -53,6 +53,9 @@ final class LogWriter implements LoopBody {
     /** Reads entries that must be applied and are no longer in memory. */
     private record ReadToApply(long fromIndex, long lastIndex, long maxBytes) {}
 
+    /** The total time of the finished forces, and the begin of the current one if there is one. */
+    private record Forcing(long finishedNanos, boolean isUnderWay, long since) {}
+
     /** Receives the log writer's results; called by its thread. */
     interface Listener {
         /**
@@ -98,6 +101,7 @@ final class LogWriter implements LoopBody {
     private final RaftMetrics metrics;
     private final Loop loop;
     private long warnAgainAt = Long.MIN_VALUE;
+    private volatile Forcing forcing = new Forcing(0, false, 0);
 
     /**
      * One force covers {@code maxBytesPerForce} bytes of entries, or the writes of one turn of the consensus loop if
@@ -141,6 +145,12 @@ final class LogWriter implements LoopBody {
         return queue.size();
     }
 
+    /** The total time of all forces, including the current one. Any thread may call it. */
+    long forcingNanos() {
+        var now = forcing;
+        return now.finishedNanos() + (now.isUnderWay() ? environment.nanoTime() - now.since() : 0);
+    }
+
     @Override
     public long run(long now) {
         storage.freeSpace().measure(now);
@@ -177,8 +187,10 @@ final class LogWriter implements LoopBody {
 
     private void force(List<Job.Write> batch) {
         long begin = environment.nanoTime();
+        forcing = new Forcing(forcing.finishedNanos(), true, begin);
         storage.sync();
         long end = environment.nanoTime();
+        forcing = new Forcing(forcing.finishedNanos() + end - begin, false, end);
         metrics.forced(end - begin, batch.size());
         boolean isSlow = end - begin >= SLOW_FORCE_NANOS;
         if (isSlow && end >= warnAgainAt) {

@@ -95,6 +95,7 @@ final class PendingProposals<R> {
             Pending<R> next = held.get(proposals.size());
             long number = nextNumber();
             handed.put(number, next);
+            ObservedAnswer.observerOf(next.answer()).submitted();
             var proposal = new Proposal(number, next.payload());
             proposals.add(proposal);
             size += proposal.sizeInBytes();
@@ -119,6 +120,7 @@ final class PendingProposals<R> {
             return null;
         }
         bytes -= found.payload().remaining();
+        ObservedAnswer.observerOf(found.answer()).agreed();
         return found.answer();
     }
 

@@ -60,6 +60,7 @@ final class PendingReads {
 
     /** Turns all waiting reads into one request; returns its id. */
     long ask(long now) {
+        waiting.forEach(read -> ObservedAnswer.observerOf(read.answer()).submitted());
         ask(waiting, now);
         waiting = new ArrayList<>();
         return lastId;
@@ -80,6 +81,7 @@ final class PendingReads {
             return null;
         }
         size -= granted.reads().size();
+        granted.reads().forEach(read -> ObservedAnswer.observerOf(read.answer()).agreed());
         return granted.reads();
     }
 

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.RoleName;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,13 +17,22 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /** The meters of one node. Prometheus exports them as {@code raft_term}, {@code raft_force_seconds} and so on. */
 final class RaftMetrics {
 
+    /** From 1 ms, doubling, to 8 s. */
+    private static final Duration[] APPLY_BUCKETS = IntStream.range(0, 14)
+            .mapToObj(doublings -> Duration.ofMillis(1L << doublings))
+            .toArray(Duration[]::new);
+
     private final MeterRegistry registry;
     private final Counter leaderChanges;
+    private final Counter leadersSeen;
     private final Counter elections;
+    private final Counter failedProposals;
+    private final Timer applies;
     private final Timer forces;
     private final DistributionSummary writesPerForce;
     private final DistributionSummary entriesPerApply;
@@ -36,6 +46,13 @@ final class RaftMetrics {
         this.registry = registry;
         this.leaderChanges = counter(
                 "raft.leader.changes", "How often this server saw a leader appear or disappear, or a new term begin");
+        this.leadersSeen = counter("raft.leaders.seen", "Terms in which this server has known a leader");
+        this.failedProposals =
+                counter("raft.proposals.failed", "Proposals of this server that were refused or have no known outcome");
+        this.applies = Timer.builder("raft.apply")
+                .description("Time that the state machine took to apply a batch of commands")
+                .serviceLevelObjectives(APPLY_BUCKETS)
+                .register(registry);
         this.elections = counter("raft.elections", "How often this server started an election");
         this.forces = Timer.builder("raft.force")
                 .description("Time to write a batch to the log and force it to disk")
@@ -90,6 +107,13 @@ final class RaftMetrics {
                 .register(registry);
     }
 
+    /** Registers a gauge for the proposals that wait for a leader or for their entry. */
+    void pendingProposals(Supplier<Number> count) {
+        Gauge.builder("raft.proposals.pending", count)
+                .description("Proposals of this server that are not committed yet")
+                .register(registry);
+    }
+
     /** Replaces the gauges of the other members: how far each is behind the leader, and how long it has been silent. */
     void observePeers(Configuration configuration, Supplier<RaftStatus> status, LongSupplier clock) {
         peerGauges.forEach(registry::remove);
@@ -141,6 +165,18 @@ final class RaftMetrics {
 
     void leaderChanged() {
         leaderChanges.increment();
+    }
+
+    void sawLeader() {
+        leadersSeen.increment();
+    }
+
+    void proposalFailed() {
+        failedProposals.increment();
+    }
+
+    void stateMachineTook(long nanos) {
+        applies.record(nanos, TimeUnit.NANOSECONDS);
     }
 
     void stoodForElection() {

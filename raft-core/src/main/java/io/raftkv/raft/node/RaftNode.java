@@ -40,6 +40,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final RaftStorage storage;
     private final ConsensusLoop<R> consensus;
     private final int maxCommandBytes;
+    private final Runnable countFailedProposal;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final AtomicReference<@Nullable Throwable> failureCause = new AtomicReference<>();
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -55,6 +56,7 @@ public final class RaftNode<R> implements AutoCloseable {
                 config.storage());
         try {
             var metrics = new RaftMetrics(registry);
+            this.countFailedProposal = metrics::proposalFailed;
             this.consensus = new ConsensusLoop<>(config, environment, storage, stateMachine, metrics, this::fail);
         } catch (RuntimeException | Error e) {
             storage.close();
@@ -92,11 +94,16 @@ public final class RaftNode<R> implements AutoCloseable {
      * @throws IllegalArgumentException if the command is larger than {@link RaftNodeConfig#maxCommandBytes()}
      */
     public CompletableFuture<R> propose(ByteBuffer command) {
+        return propose(command, RequestObserver.NONE);
+    }
+
+    /** Like {@link #propose(ByteBuffer)}, and tells {@code observer} how far the proposal has come. */
+    public CompletableFuture<R> propose(ByteBuffer command, RequestObserver observer) {
         if (command.remaining() > maxCommandBytes) {
             throw new IllegalArgumentException("a command of " + command.remaining()
                     + " bytes is larger than maxCommandBytes, which is " + maxCommandBytes);
         }
-        var answer = new CompletableFuture<R>();
+        var answer = new ObservedAnswer<R>(observer, countFailedProposal);
         return submit(new ClientRequests.Arrival.OfProposal<>(command.asReadOnlyBuffer(), answer), answer);
     }
 
@@ -109,7 +116,12 @@ public final class RaftNode<R> implements AutoCloseable {
      *     completed by one of the node's loops, so dependent actions must be quick and must not close the node
      */
     public CompletableFuture<Long> read() {
-        var answer = new CompletableFuture<Long>();
+        return read(RequestObserver.NONE);
+    }
+
+    /** Like {@link #read()}, and tells {@code observer} how far the read has come. */
+    public CompletableFuture<Long> read(RequestObserver observer) {
+        var answer = new ObservedAnswer<Long>(observer, () -> {});
         return submit(new ClientRequests.Arrival.OfRead<>(answer, /* isQuery= */ false), answer);
     }
 
@@ -220,6 +232,14 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public long entriesBehind() {
         return consensus.entriesBehind();
+    }
+
+    /**
+     * The nanoseconds that this node has spent forcing its log to disk since its start, including a force that is in
+     * progress. The difference between two calls tells how much of the time between them the disk was busy.
+     */
+    public long diskNanos() {
+        return consensus.diskNanos();
     }
 
     /**
