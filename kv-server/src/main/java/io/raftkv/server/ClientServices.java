@@ -122,7 +122,7 @@ final class ClientServices {
     private Stream<BindableService> aboutTheData(Meters meters) {
         var sessions = new SessionService(replica.requests(), level);
         var watches = watches(meters);
-        var leases = leases();
+        var leases = leases(meters);
         var waiting = new Waiting(new Line(replica.requests(), watches), leases);
         return Stream.of(
                 sessions.recognizedBy(new KvService(replica.requests(), replica.answers())),
@@ -148,13 +148,14 @@ final class ClientServices {
         return watches;
     }
 
-    private Leases leases() {
+    private Leases leases(Meters meters) {
         var electionTimeout = config.timers().electionTimeout();
         var lessor = parts.add(new Lessor(
                 replica.environment(),
                 replica.node()::status,
                 request -> replica.requests().propose(request, Message.class),
                 electionTimeout));
+        lessor.register(meters.registry());
         replica.store().listenToLeases(lessor);
         return new Leases(replica.requests(), replica.store(), level, lessor, new SecureRandom(), electionTimeout);
     }

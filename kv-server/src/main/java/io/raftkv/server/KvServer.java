@@ -169,6 +169,7 @@ public final class KvServer implements AutoCloseable {
         var certificateExpiry = new CertificateExpiry(config);
         parts.repeat("certificate-expiry", Duration.ZERO, Duration.ofDays(1), certificateExpiry::look);
         var tokens = Tokens.of(config.auth().tokens());
+        var monitoring = new Monitoring(config, parts);
         var peerClient = new PeerClient(config.peerSecurity());
         var enrolment = new Enrolment(config, peerClient);
         if (!enrolment.hasData()) {
@@ -185,7 +186,7 @@ public final class KvServer implements AutoCloseable {
         var store = new MvccStore(rocks);
         parts.add(store.compaction());
 
-        var discovery = new PeerDiscoveryService(identity);
+        var discovery = new PeerDiscoveryService(identity, clock);
         var transport = parts.add(new GrpcTransport(
                 transportConfig(config, identity)
                         .withSecurity(config.peerSecurity())
@@ -269,7 +270,8 @@ public final class KvServer implements AutoCloseable {
         var ports = parts.add(ClientPorts.open(
                 config,
                 services,
-                new HttpEndpoints(pages(new MemberHealth(node, store), nodeConfig.requestTimeout(), meters, clock))));
+                new HttpEndpoints(pages(new MemberHealth(node, store), nodeConfig.requestTimeout(), meters, clock)),
+                monitoring.start(meters, node, peerClient, clock)));
         Practice.begin(config, ports, parts);
         logStart(config, identity, node);
         return new KvServer(parts, node, identity, removalWatch.removal(), handover);

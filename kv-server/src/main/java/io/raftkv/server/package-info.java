@@ -19,6 +19,7 @@
  * <tr><td>{@code kv}</td><td>the path of a request: checks, quota, log or local read</td></tr>
  * <tr><td>{@code observe}, {@code faults}, {@code config}</td><td>pages and metrics; a clock for tests; settings, flags and
  *     the configuration file</td></tr>
+ * <tr><td>{@code audit}</td><td>the audit log, and the lines about slow requests</td></tr>
  * <tr><td>{@code members}</td><td>the members, from their first start to their removal</td></tr>
  * <tr><td>{@code watch}, {@code lease}, {@code lock}, {@code auth}</td><td>as their names say; {@code auth} is about logins
  *     </td></tr>

@@ -100,6 +100,7 @@ public final class Authentication implements ServerInterceptor {
     private <Q, A> ServerCall.Listener<Q> begin(Arrived<Q, A> arrived) {
         var state = store.auth();
         var caller = caller(arrived, state);
+        ObservedCalls.identify(arrived.call(), caller.user());
         try {
             check(arrived.rights(), new Access(state, caller));
         } catch (KvException refused) {

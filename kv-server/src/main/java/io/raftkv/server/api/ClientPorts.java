@@ -2,6 +2,7 @@ package io.raftkv.server.api;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -70,6 +71,10 @@ public final class ClientPorts implements AutoCloseable {
     private final HealthStatusManager health = new HealthStatusManager();
     private final CallLimit callLimit;
     private final OpenCalls calls;
+
+    /** The last one is the first to see a call. */
+    private final List<ServerInterceptor> interceptors = new ArrayList<>();
+
     private final Duration drainTime;
     private final List<Server> servers = new ArrayList<>();
     private final List<Channel> metricsChannels = new ArrayList<>();
@@ -85,6 +90,7 @@ public final class ClientPorts implements AutoCloseable {
         this.limit = new ConnectionLimit(connections.maxConnections());
         this.callLimit = new CallLimit(connections.limits());
         this.calls = new OpenCalls(callLimit);
+        interceptors.add(calls);
         this.pages = pages;
         this.tls = tls;
         this.drainTime = drainTime;
@@ -125,11 +131,27 @@ public final class ClientPorts implements AutoCloseable {
         return open(config, services, pages, DRAIN_TIME);
     }
 
+    /** The same, and reports all calls to {@code observer}. */
+    public static ClientPorts open(
+            ServerConfig config, List<BindableService> services, HttpEndpoints pages, ObservedCalls observer) {
+        return open(config, services, pages, DRAIN_TIME, List.of(observer));
+    }
+
     /** The same, with another time for calls in progress when the ports are closed. */
     static ClientPorts open(
             ServerConfig config, List<BindableService> services, HttpEndpoints pages, Duration drainTime) {
+        return open(config, services, pages, drainTime, List.of());
+    }
+
+    private static ClientPorts open(
+            ServerConfig config,
+            List<BindableService> services,
+            HttpEndpoints pages,
+            Duration drainTime,
+            List<ObservedCalls> observers) {
         var tls = ClientTls.contextOf(config).map(SecuredChannels::new).orElse(null);
         var ports = new ClientPorts(pages, tls, config.clientConnections(), drainTime);
+        ports.interceptors.addAll(observers);
         try {
             for (var url : config.client().listen()) {
                 ports.serveGrpc(url, services, config);
@@ -177,7 +199,7 @@ public final class ClientPorts implements AutoCloseable {
         int maxMessageBytes = config.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES;
         var connections = config.clientConnections();
         var json = new JsonMethods(services.stream()
-                .map(service -> ServerInterceptors.intercept(service, calls))
+                .map(service -> ServerInterceptors.intercept(service, interceptors))
                 .toList());
         Supplier<List<ChannelHandler>> jsonHandlers = connections.json() == ClientConnections.Json.SERVED
                 ? () -> JsonConnection.handlers(json, maxMessageBytes)
@@ -194,7 +216,7 @@ public final class ClientPorts implements AutoCloseable {
                         Stream.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance())
                                 .map(BindableService::bindService),
                         services.stream().map(RequestReader::of))
-                .map(service -> ServerInterceptors.intercept(service, calls))
+                .map(service -> ServerInterceptors.intercept(service, interceptors))
                 .toList();
         var server = Http2.chosen() == Http2.LEAN
                 ? new GrpcServer(

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The first interceptor of every call. It refuses calls beyond the {@link CallLimit}, and malformed requests. It
+ * The first interceptor that acts on a call. It refuses calls beyond the {@link CallLimit}, and malformed requests. It
  * also keeps all open calls, so that each gets a definite status when the server stops. gRPC would end them with
  * {@code CANCELLED}, after which etcd's Go client repeats even writes. After {@code UNAVAILABLE} it repeats only
  * reads. Thread-safe.

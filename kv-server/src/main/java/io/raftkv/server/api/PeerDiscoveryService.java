@@ -9,6 +9,8 @@ import io.raftkv.server.members.Member;
 import io.raftkv.server.members.MemberDirectory;
 import io.raftkv.server.members.Roster;
 import io.raftkv.server.mvcc.KvHash;
+import io.raftkv.server.proto.ClockAnswer;
+import io.raftkv.server.proto.ClockRequest;
 import io.raftkv.server.proto.MembersAnswer;
 import io.raftkv.server.proto.MembersRequest;
 import io.raftkv.server.proto.NewcomerAnswer;
@@ -17,11 +19,14 @@ import io.raftkv.server.proto.PeerDiscoveryGrpc;
 import io.raftkv.server.proto.PeerHashAnswer;
 import io.raftkv.server.proto.PeerHashRequest;
 import io.raftkv.server.proto.PeerMember;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,12 +52,23 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     private record Known(Roster roster, boolean isConfirmed) {}
 
     private final ClusterIdentity identity;
+    private final LongSupplier clock;
     private volatile boolean isFounding;
     private volatile @Nullable Parts parts;
 
     /** Answers no requests before {@link #found} or {@link #open}. */
     public PeerDiscoveryService(ClusterIdentity identity) {
+        this(identity, System::nanoTime);
+    }
+
+    /**
+     * The same for a server with another clock.
+     *
+     * @param clock the monotonic nanoseconds by which this member measures leases
+     */
+    public PeerDiscoveryService(ClusterIdentity identity, LongSupplier clock) {
         this.identity = identity;
+        this.clock = clock;
     }
 
     /** From now on, answers that this server is forming the cluster and has an empty log. */
@@ -151,6 +167,16 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                         .setCompactedRevision(hash.compactedRevision())
                         .build(),
                 observer);
+    }
+
+    @Override
+    public void clock(ClockRequest request, StreamObserver<ClockAnswer> observer) {
+        observer.onNext(ClockAnswer.newBuilder()
+                .setMemberId(identity.memberId())
+                .setWallMicros(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
+                .setMonotonicNanos(clock.getAsLong())
+                .build());
+        observer.onCompleted();
     }
 
     private void enlist(

@@ -28,7 +28,7 @@ import java.io.InputStream;
 record RequestReader(Marshaller<?> marshaller) implements Marshaller<Object> {
     private static final String TOO_DEEP = messageOfTooDeepNesting();
 
-    /** The same service with this parser. Only for a server whose outermost interceptor is {@link OpenCalls}. */
+    /** The same service with this parser. Only for a server whose calls pass {@link OpenCalls} before any service. */
     static ServerServiceDefinition of(BindableService service) {
         var usual = service.bindService();
         var methods = usual.getMethods().stream().map(RequestReader::reading).toList();

@@ -95,8 +95,6 @@ final class IgnoredFlags {
             toggle("--socket-reuse-address", "addresses are always reused"),
             text("--raft-read-timeout", "follows from --election-timeout"),
             text("--raft-write-timeout", "follows from --election-timeout"),
-            text("--warning-apply-duration", "slow requests are not logged"),
-            text("--warning-unary-request-duration", "slow requests are not logged"),
             toggle("--enable-lease-checkpoint", LEASES),
             toggle("--enable-lease-checkpoint-persist", LEASES),
             toggle("--lease-checkpoint-enabled", LEASES),

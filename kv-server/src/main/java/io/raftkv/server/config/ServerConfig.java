@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param upkeep the quota, automatic compaction and checks for corruption
  * @param auth how clients prove their identity, if the cluster requires it
  * @param traceFile receives each step of Raft; null for no trace
+ * @param requestLogs which requests are logged as slow, and the audit log
  */
 public record ServerConfig(
         String name,
@@ -49,7 +50,8 @@ public record ServerConfig(
         FaultInjection faultInjection,
         Upkeep upkeep,
         Auth auth,
-        @Nullable Path traceFile) {
+        @Nullable Path traceFile,
+        RequestLogs requestLogs) {
 
     /**
      * How clients prove their identity. Whether they must do so is stored in the cluster, and not set by a flag.
@@ -277,6 +279,46 @@ public record ServerConfig(
 
         /** No quota, no compaction and no checks. */
         public static final Upkeep DEFAULTS = new Upkeep(0, Retention.EVERYTHING, Duration.ZERO, false);
+    }
+
+    /** Settings with the default limits for slow requests, and without an audit log. */
+    public ServerConfig(
+            String name,
+            Path dataDir,
+            Urls client,
+            Urls peer,
+            PeerSecurity peerSecurity,
+            ClientSecurity clientSecurity,
+            ClientConnections clientConnections,
+            InitialCluster cluster,
+            Timers timers,
+            Limits limits,
+            LogKeeping logKeeping,
+            List<Url> metricsUrls,
+            LogLevel logLevel,
+            FaultInjection faultInjection,
+            Upkeep upkeep,
+            Auth auth,
+            @Nullable Path traceFile) {
+        this(
+                name,
+                dataDir,
+                client,
+                peer,
+                peerSecurity,
+                clientSecurity,
+                clientConnections,
+                cluster,
+                timers,
+                limits,
+                logKeeping,
+                metricsUrls,
+                logLevel,
+                faultInjection,
+                upkeep,
+                auth,
+                traceFile,
+                RequestLogs.DEFAULTS);
     }
 
     /** Settings with the defaults for upkeep. */

@@ -154,6 +154,11 @@ final class ServerFlags {
 
     private static final Flag LOG_LEVEL =
             FLAGS.text("--log-level", "LEVEL", "info", "Lowest level of logged messages: debug, info, warn or error.");
+
+    static {
+        FLAGS.addAll(RequestLogFlags.FLAGS);
+    }
+
     private static final Flag TRACE_FILE = FLAGS.text(
             "--trace-file",
             "FILE",
@@ -231,7 +236,8 @@ final class ServerFlags {
                         : ServerConfig.FaultInjection.DISABLED,
                 new UpkeepFlags(values).upkeep(),
                 auth(),
-                traceFile == null ? null : Path.of(traceFile));
+                traceFile == null ? null : Path.of(traceFile),
+                new RequestLogFlags(values).requestLogs());
     }
 
     private ServerConfig.Auth auth() {

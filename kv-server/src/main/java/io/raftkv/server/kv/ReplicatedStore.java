@@ -329,7 +329,7 @@ public final class ReplicatedStore {
 
     /** Completes when this member has applied everything that was committed at the time of the call. */
     public CompletableFuture<Long> linearize() {
-        return node.read();
+        return node.read(RequestTimes.ofRead());
     }
 
     private <T extends Message> CompletableFuture<T> write(
@@ -364,7 +364,8 @@ public final class ReplicatedStore {
         if (!quota.admits(SpaceNeeded.by(request))) {
             return quota.refuse();
         }
-        return node.propose(command.asReadOnlyByteBuffer()).thenCompose(result -> answer(result, responseType, room));
+        return node.propose(command.asReadOnlyByteBuffer(), RequestTimes.ofProposal(node))
+                .thenCompose(result -> answer(result, responseType, room));
     }
 
     private static <T extends Message> CompletableFuture<T> answer(
@@ -392,7 +393,7 @@ public final class ReplicatedStore {
      * call.
      */
     public <T> CompletableFuture<T> read(Read<T> read) {
-        return node.read().thenCompose(index -> readNow(read));
+        return node.read(RequestTimes.ofRead()).thenCompose(index -> readNow(read));
     }
 
     /** A serializable read of a client: reads what this member has applied, once it has caught up after its start. */

@@ -1,5 +1,7 @@
 package io.raftkv.server.lease;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
@@ -84,6 +86,13 @@ public final class Lessor implements LeaseListener, AutoCloseable {
         this.clock = new LeaseClock(environment.nanoTime(), MAX_STEP_NANOS, 2 * electionTimeout.toNanos());
         this.loop = environment.newLoop("lessor", this::run);
         loop.start();
+    }
+
+    /** Registers a gauge for the number of leases. */
+    public void register(MeterRegistry registry) {
+        Gauge.builder("raftkv.leases", leases::size)
+                .description("Leases of the cluster")
+                .register(registry);
     }
 
     /** The remaining seconds of a lease by this member's clock, at least 0. Thread-safe. */

@@ -165,6 +165,11 @@ public final class PeerClient {
         }
     }
 
+    /** A probe for the server at this URL. It does not connect yet, and the caller must close it. */
+    public PeerProbe probe(Url url) {
+        return new PeerProbe(() -> channels.open(InetSocketAddress.createUnresolved(url.host(), url.port())));
+    }
+
     /** Asks a server which member the newcomer is. */
     NewcomerAnswer join(Url url, NewcomerRequest newcomer) throws NoAnswerException {
         return ask(url, PeerDiscoveryGrpc.getJoinMethod(), newcomer, NEWCOMER_PATIENCE);

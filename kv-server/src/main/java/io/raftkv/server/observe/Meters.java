@@ -16,12 +16,15 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** All meters of one server: those of its parts, those of the JVM, and the version. Close it with the server. */
 public final class Meters implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gc = new JvmGcMetrics();
+    private final List<Runnable> updates = new CopyOnWriteArrayList<>();
 
     /**
      * Registers the JVM's meters and the version. The server's parts add theirs to {@link #registry}.
@@ -76,11 +79,17 @@ public final class Meters implements AutoCloseable {
         return registry;
     }
 
+    /** Runs {@code update} before the meters are read, for meters whose labels change. */
+    void beforeEachScrape(Runnable update) {
+        updates.add(update);
+    }
+
     /**
      * All meters with their values, in the text format of Prometheus, some of them also under etcd's names. May take
      * several milliseconds.
      */
     public String scrape() {
+        updates.forEach(Runnable::run);
         return EtcdNames.addTo(registry.scrape());
     }
 

@@ -30,12 +30,18 @@ public record DiskUse(Path dataDir) {
      */
     public void register(MeterRegistry registry, MvccStore store, long quotaBytes) {
         gauge(registry, "raftkv.disk.free", "Free space on the disk of the data directory", this::freeBytes);
+        gauge(registry, "raftkv.disk.size", "Size of the disk of the data directory", this::diskBytes);
         gauge(registry, "raftkv.log", "Size of the log's files, including preallocated space", this::logBytes);
         gauge(registry, "raftkv.db", "Size of the store, as shown by endpoint status", store::sizeInBytes);
         gauge(registry, "raftkv.db.in.use", "The part of the store's size that is in use", store::liveSizeInBytes);
         if (quotaBytes > 0) {
             gauge(registry, "raftkv.quota", "Size of the store at which puts are refused", () -> quotaBytes);
         }
+        gauge(
+                registry,
+                "etcd.server.quota.backend",
+                "Size that the store can reach: the quota, or without one its size and the free space of the disk",
+                () -> quotaBytes > 0 ? quotaBytes : store.sizeInBytes() + freeBytes());
     }
 
     private static void gauge(MeterRegistry registry, String name, String description, Supplier<Number> value) {
@@ -52,6 +58,11 @@ public record DiskUse(Path dataDir) {
             LOG.debug("could not read the free space of the disk dataDir={}", dataDir, e);
             return Double.NaN;
         }
+    }
+
+    private double diskBytes() {
+        long bytes = dataDir.toFile().getTotalSpace();
+        return bytes == 0 ? Double.NaN : bytes;
     }
 
     private double logBytes() {

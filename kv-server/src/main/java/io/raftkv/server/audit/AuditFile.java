@@ -1,0 +1,192 @@
+package io.raftkv.server.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.transport.LogLimiter;
+import io.raftkv.server.config.AuditSettings;
+import io.raftkv.server.config.StartRefusedException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the lines of the audit log on its own thread, and rotates the file. A slow or full disk never delays a request:
+ * lines are dropped instead, and counted, and a later line tells of the gap. Thread-safe.
+ */
+final class AuditFile implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
+
+    private static final long MAX_WAITING_BYTES = 16 << 20;
+
+    /** Lines are gathered for this long, so a request need not wake the thread. */
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private static final Duration CLOSING_TIME = Duration.ofSeconds(2);
+
+    private final AuditSettings settings;
+    private final Path path;
+    private final LongFunction<String> gap;
+    private final Queue<byte[]> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong lost = new AtomicLong();
+    private final LogLimiter limiter = new LogLimiter(System::nanoTime);
+    private final Thread writer = Thread.ofPlatform().name("audit-log").daemon().unstarted(this::writeUntilClosed);
+    private volatile boolean isClosed;
+
+    // Only the writer uses these.
+    private long reportedLost;
+    private boolean mayEndWithinALine;
+
+    private AuditFile(AuditSettings settings, LongFunction<String> gap) {
+        this.settings = settings;
+        this.path = settings.path();
+        this.gap = gap;
+    }
+
+    /**
+     * Starts the thread.
+     *
+     * @param gap the line that stands for a number of lost ones
+     * @throws StartRefusedException if the file cannot be written
+     */
+    static AuditFile open(AuditSettings settings, LongFunction<String> gap) {
+        var file = new AuditFile(settings, gap);
+        try {
+            file.append(new byte[0]);
+        } catch (IOException e) {
+            throw new StartRefusedException(
+                    "--audit-log-path " + settings.path() + ": cannot write it: " + FileTrouble.reason(e), e);
+        }
+        file.writer.start();
+        return file;
+    }
+
+    /** Queues a line, which has no line feed. A line of any length is accepted while there is room at all. */
+    void add(String line) {
+        if (waitingBytes.get() > MAX_WAITING_BYTES) {
+            lose(1, "the disk is too slow");
+            return;
+        }
+        var bytes = (line + "\n").getBytes(UTF_8);
+        waitingBytes.addAndGet(bytes.length);
+        waiting.add(bytes);
+    }
+
+    long lostLines() {
+        return lost.get();
+    }
+
+    private void lose(int lines, String reason) {
+        lost.addAndGet(lines);
+        if (limiter.isNews(reason)) {
+            LOG.warn("losing lines of the audit log; requests are still served path={} cause=\"{}\"", path, reason);
+        }
+    }
+
+    private void writeUntilClosed() {
+        boolean isLast = false;
+        while (!isLast) {
+            LockSupport.parkNanos(PAUSE.toNanos());
+            isLast = isClosed;
+            while (!waiting.isEmpty()) {
+                writeSome();
+            }
+        }
+    }
+
+    /** Writes a small part of a file's size at a time, so that a file is rotated close to its limit. */
+    private void writeSome() {
+        var batch = new ByteArrayOutputStream();
+        if (mayEndWithinALine) {
+            batch.write('\n');
+        }
+        long lostSoFar = lost.get();
+        if (lostSoFar > reportedLost) {
+            batch.writeBytes((gap.apply(lostSoFar - reportedLost) + "\n").getBytes(UTF_8));
+        }
+        int lines = 0;
+        do {
+            var line = waiting.remove();
+            waitingBytes.addAndGet(-line.length);
+            batch.writeBytes(line);
+            lines++;
+        } while (!waiting.isEmpty() && batch.size() < Math.min(settings.maxBytes() / 16, 1 << 20));
+        try {
+            rotateFor(batch.size());
+            append(batch.toByteArray());
+            reportedLost = lostSoFar;
+        } catch (IOException e) {
+            lose(lines, FileTrouble.reason(e));
+        }
+    }
+
+    /** Opens the file each time, so other programs may move or delete it. */
+    private void append(byte[] bytes) throws IOException {
+        if (settings.isStandardOutput()) {
+            System.out.write(bytes);
+            System.out.flush();
+            return;
+        }
+        try (var file = FileChannel.open(
+                path,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
+            var rest = ByteBuffer.wrap(bytes);
+            while (rest.hasRemaining()) {
+                file.write(rest);
+                mayEndWithinALine = rest.hasRemaining();
+            }
+        }
+    }
+
+    /** Never moves a link or a device, such as {@code /dev/stdout}. */
+    private void rotateFor(int bytes) throws IOException {
+        if (settings.isStandardOutput() || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        long size = Files.size(path);
+        if (size == 0 || size + bytes <= settings.maxBytes()) {
+            return;
+        }
+        int free = 1;
+        while (free < settings.maxBackups() && Files.exists(backup(free))) {
+            free++;
+        }
+        for (int number = free; number > 0; number--) {
+            Files.move(backup(number - 1), backup(number), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private Path backup(int number) {
+        return number == 0 ? path : path.resolveSibling(path.getFileName() + "." + number);
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        LockSupport.unpark(writer);
+        try {
+            writer.join(CLOSING_TIME);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.raftkv.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import io.raftkv.server.audit.SlowRequests;
+import io.raftkv.server.config.ServerCommand;
+import io.raftkv.server.config.StartRefusedException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a whole server tells its operator about requests. */
+class ObservedRequestsTest {
+
+    private static final String PUT = "grpc_method=\"Put\"";
+
+    @TempDir
+    Path directory;
+
+    private final TestServers.Place place = TestServers.place("alone");
+
+    @Test
+    void callsWithGrpcAndJsonAreCountedByTheirOutcome() throws IOException {
+        try (var server = start();
+                var client = TestServers.client(List.of(place))) {
+            client.put("a", "1");
+            post("kv/put", "{'key':'Yg==','value':'Mg=='}", "");
+            post("kv/put", "{'value':'Mg=='}", "");
+            post("lease/grant", "{'TTL':600}", "");
+
+            await().untilAsserted(() -> {
+                var metrics = Scrape.of(place);
+                assertThat(metrics.text())
+                        .contains("grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\","
+                                + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 2.0");
+                assertThat(metrics.sum("grpc_server_handled_total", PUT, "InvalidArgument"))
+                        .isEqualTo(1);
+                assertThat(metrics.values("grpc_server_handled_total", PUT, "Unavailable"))
+                        .containsExactly(0.0);
+                assertThat(metrics.sum("grpc_server_started_total", PUT)).isEqualTo(3);
+                assertThat(metrics.sum("grpc_server_handling_seconds_bucket", PUT, "+Inf"))
+                        .isEqualTo(3);
+                assertThat(metrics.sum("etcd_network_client_grpc_received_bytes_total"))
+                        .isGreaterThanOrEqualTo(15);
+                assertThat(metrics.sum("etcd_network_client_grpc_sent_bytes_total"))
+                        .isPositive();
+                assertThat(metrics.sum("etcd_disk_backend_commit_duration_seconds_count"))
+                        .isPositive();
+                assertThat(metrics.sum("etcd_server_quota_backend_bytes"))
+                        .isGreaterThan(metrics.sum("raftkv_db_bytes"));
+                assertThat(metrics.values("etcd_server_proposals_pending")).containsExactly(0.0);
+                assertThat(metrics.sum("raftkv_leases")).isEqualTo(1);
+                assertThat(metrics.sum("raftkv_setting_info", "flag=\"election-timeout\",value=\"100\""))
+                        .isEqualTo(1);
+                assertThat(metrics.sum("raftkv_client_requests_per_second", "address=\"127.0.0.1\""))
+                        .isPositive();
+            });
+            assertThat(server.failure().toCompletableFuture()).isNotDone();
+        }
+    }
+
+    @Test
+    void theAuditLogTellsWhoDeletedKeysAndKeepsNoSecret() throws IOException {
+        var file = directory.resolve("audit.jsonl");
+        String token;
+        try (var server = start("--audit-log-path=" + file, "--bcrypt-cost=4");
+                var client = TestServers.client(List.of(place))) {
+            client.put("a", "secret value");
+            client.get("a");
+            await().until(() -> post("auth/user/add", "{'name':'root','password':'secret'}", "")
+                    .contains("header"));
+            post("auth/role/add", "{'name':'root'}", "");
+            post("auth/user/grant", "{'user':'root','role':'root'}", "");
+            post("auth/enable", "{}", "");
+            token = JsonParser.parseString(post("auth/authenticate", "{'name':'root','password':'secret'}", ""))
+                    .getAsJsonObject()
+                    .get("token")
+                    .getAsString();
+            post("kv/deleterange", "{'key':'YQ==','range_end':'Yg=='}", "");
+            post("kv/deleterange", "{'key':'YQ==','range_end':'Yg==','prev_kv':true}", token);
+            assertThat(server.failure().toCompletableFuture()).isNotDone();
+        }
+
+        var lines = Files.readAllLines(file);
+        assertThat(String.join("\n", lines))
+                .doesNotContain("secret", token, "\"Range\"")
+                .contains("\"Authenticate\"");
+        assertThat(lines.get(lines.size() - 2))
+                .contains("\"method\":\"DeleteRange\"", "user name is empty")
+                .doesNotContain("\"user\"");
+        assertThat(lines.getLast()
+                        .replaceAll("\"time\":\"[^\"]+Z\",|(?<=127.0.0.1):\\d+", "")
+                        .replace('"', '\''))
+                .isEqualTo("{'user':'root','address':'127.0.0.1','method':'DeleteRange',"
+                        + "'request':{'key':'a','range_end':'b'},'outcome':'OK','revision':3,'deleted':1}");
+    }
+
+    @Test
+    void aRequestBeyondTheLimitIsLoggedWithItsKeyAndItsClient() {
+        try (var logged = new LoggedLines(SlowRequests.class);
+                var server = start("--warning-unary-request-duration=1ns");
+                var client = TestServers.client(List.of(place))) {
+            await().untilAsserted(() -> {
+                client.put("a\nb", "secret");
+                assertThat(logged.lines())
+                        .anySatisfy(line -> assertThat(line)
+                                .startsWith("slow request: Put took ")
+                                .contains("consensus=", "\"address\":\"127.0.0.1:", "request={\"key\":\"a\\nb\"}")
+                                .doesNotContain("secret"));
+            });
+            assertThat(server.failure().toCompletableFuture()).isNotDone();
+        }
+    }
+
+    @Test
+    void anUnusableAuditLogRefusesTheStartBeforeDataIsWritten() {
+        var path = "--audit-log-path=" + directory.resolve("audit");
+        Map.of(
+                        "--audit-log-path=" + directory.resolve("missing/audit"),
+                        "cannot write it",
+                        "--audit-log-methods=Delete",
+                        "DeleteRange",
+                        "--audit-log-keys=b..a",
+                        "FROM before TO",
+                        "--audit-log-maxbackup=0",
+                        "at least 1")
+                .forEach((flag, reason) -> assertThatThrownBy(() -> start(path, flag))
+                        .isInstanceOf(StartRefusedException.class)
+                        .hasMessageStartingWith(flag.split("=", 2)[0])
+                        .hasMessageContaining(reason));
+        assertThat(directory.resolve("data")).doesNotExist();
+    }
+
+    private KvServer start(String... more) {
+        var flags = new ArrayList<>(List.of(
+                "--data-dir=" + directory.resolve("data"),
+                "--listen-client-urls=" + place.clientUrl(),
+                "--listen-peer-urls=" + place.peerUrl(),
+                "--heartbeat-interval=10",
+                "--election-timeout=100"));
+        flags.addAll(List.of(more));
+        return KvServer.start(ServerCommand.parse(flags, Map.of(), new PrintWriter(new StringWriter()))
+                .orElseThrow());
+    }
+
+    private String post(String path, String json, String token) throws IOException {
+        var call = (HttpURLConnection)
+                URI.create(place.clientUrl() + "/v3/" + path).toURL().openConnection();
+        try {
+            if (!token.isEmpty()) {
+                call.setRequestProperty("Authorization", token);
+            }
+            call.setDoOutput(true);
+            call.getOutputStream().write(json.replace('\'', '"').getBytes(UTF_8));
+            var body =
+                    call.getResponseCode() == HttpURLConnection.HTTP_OK ? call.getInputStream() : call.getErrorStream();
+            return new String(body.readAllBytes(), UTF_8);
+        } finally {
+            call.disconnect();
+        }
+    }
+}
