@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** What a server's port for clients shows besides the API: its pages and its certificate. Safe for use by many threads. */
 public final class ServerPort {
     private static final int MAX_PAGE_BYTES = 16 << 20;
+    private static final int MAX_ERROR_BYTES = 1_000;
 
     private final Endpoint endpoint;
     private final @Nullable TlsContext tls;
@@ -46,13 +47,16 @@ public final class ServerPort {
     /**
      * Reads a page, such as {@code /metrics}.
      *
-     * @throws IOException if the server does not answer with status 200
+     * @throws IOException if the server does not answer with status 200; the message then ends with the first line of its answer
      */
     public String page(String path) throws IOException {
         var connection = open(path);
         try {
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException("HTTP status " + connection.getResponseCode());
+                var body = connection.getErrorStream();
+                var text = body == null ? "" : new String(body.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
+                throw new IOException("HTTP status " + connection.getResponseCode()
+                        + text.lines().findFirst().map(line -> ", " + line).orElse(""));
             }
             var page = connection.getInputStream().readNBytes(MAX_PAGE_BYTES);
             return new String(page, StandardCharsets.UTF_8);

@@ -121,7 +121,10 @@ final class Recovery {
                         + best.revision() + "; the intact directories here are not a majority of the voters",
                 "start the other members if you can, because then nothing is lost. If a majority is lost for good, start"
                         + " this server alone, run 'kvctl snapshot save', and restore that to a new cluster."
-                        + (unapplied == 0 ? "" : " The snapshot lacks the last " + unapplied + " entries of its log.")
+                        + (unapplied == 0
+                                ? ""
+                                : " The snapshot lacks the last " + unapplied
+                                        + " entries of its log, which the store had not saved yet.")
                         + " Use a backup instead if it has a later revision");
     }
 

@@ -138,7 +138,12 @@ record Availability(Facts facts, Consumer<Finding> findings) {
         boolean isHeard = facts.servers().stream()
                 .anyMatch(server -> server.status().isLeader()
                         && server.metrics().where("peer", id).value("raft_peer_silence_seconds") < 1);
-        if (isHeard) {
+        if (reason.startsWith(Facts.Silence.WAITING)) {
+            report(
+                    Problem.DATA_LOST,
+                    name + " runs without its data, and is " + reason,
+                    "if its volume is only missing, mount it and restart the server; otherwise let it rebuild itself");
+        } else if (isHeard) {
             report(
                     Problem.MEMBER_DOWN,
                     name + " answers the leader, but not this client: " + reason,
@@ -147,8 +152,17 @@ record Availability(Facts facts, Consumer<Finding> findings) {
             report(
                     Problem.MEMBER_DOWN,
                     name + " is down: " + reason,
-                    "start it; " + READ_LOG + ". If its data is lost, start it with --rebuild-from-peers=" + id);
+                    isRaftKv()
+                            ? "start it; " + READ_LOG + ". If its data is lost, start it with --rebuild-from-peers="
+                                    + id
+                            : "start it; its log shows why it does not run");
         }
+    }
+
+    /** Advice about flags and services does not apply to an etcd. */
+    private boolean isRaftKv() {
+        return facts.servers().stream()
+                .allMatch(server -> server.metrics().all("etcd_server_version").isEmpty());
     }
 
     private void stranger(Server server) {

@@ -35,7 +35,10 @@ record Facts(
      *
      * @param metrics they need no login, so a server may provide them nevertheless
      */
-    record Silence(Endpoint endpoint, String reason, Metrics metrics) {}
+    record Silence(Endpoint endpoint, String reason, Metrics metrics) {
+        /** The beginning of the reason if the server runs, but has no data and waits to become a member. */
+        static final String WAITING = "not a member yet: ";
+    }
 
     /** When a certificate is valid. */
     record Validity(Instant from, Instant until) {}

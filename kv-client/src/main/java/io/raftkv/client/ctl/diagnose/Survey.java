@@ -242,6 +242,8 @@ public final class Survey {
                 metrics = Metrics.NONE;
                 if (status != null) {
                     notChecked.add("the metrics of " + endpoint + ": " + e.getMessage());
+                } else if (e.getMessage() != null && e.getMessage().contains(Facts.Silence.WAITING)) {
+                    failure = e.getMessage().substring(e.getMessage().indexOf(Facts.Silence.WAITING));
                 }
             }
         }

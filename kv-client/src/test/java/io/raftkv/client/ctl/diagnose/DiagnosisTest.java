@@ -46,6 +46,9 @@ class DiagnosisTest {
 
         a.metrics = "raft_peer_silence_seconds{peer=\"c\"} 0.05";
         assertOnly(Problem.MEMBER_DOWN, "answers the leader, but not this client");
+
+        c.failure = Facts.Silence.WAITING + "waiting for a volume";
+        assertOnly(Problem.DATA_LOST, "c (c) runs without its data");
     }
 
     @Test
@@ -192,6 +195,16 @@ class DiagnosisTest {
     }
 
     @Test
+    void buildsOfOneVersionAreDistinguishedByTheirCommits() {
+        all.forEach(each -> each.metrics = "raftkv_build_info{version=\"1.0\",commit=\"abc\"} 1");
+        b.metrics = "raftkv_build_info{version=\"1.0\",commit=\"def\"} 1";
+        assertOnly(Problem.VERSIONS_DIFFER, "def on b (b)");
+
+        b.metrics = "raftkv_build_info{version=\"1.0\"} 1";
+        assertOnly(Problem.VERSIONS_DIFFER, "the version of b (b) is behind");
+    }
+
+    @Test
     void flagsAndNamesThatDoNotFitAreNamed() {
         all.forEach(each -> each.metrics = "raftkv_setting_info{flag=\"max-txn-ops\",value=\"128\"} 1");
         c.metrics = "raftkv_setting_info{flag=\"max-txn-ops\",value=\"5\"} 1";
@@ -261,7 +274,7 @@ class DiagnosisTest {
         var silent = new ArrayList<Facts.Silence>();
         for (var draft : all) {
             if (draft.isDown) {
-                silent.add(new Facts.Silence(draft.endpoint(), "refused", Metrics.parse(draft.metrics)));
+                silent.add(new Facts.Silence(draft.endpoint(), draft.failure, Metrics.parse(draft.metrics)));
             } else {
                 (draft.cluster == 1 ? servers : strangers).add(draft.server());
             }
@@ -276,6 +289,7 @@ class DiagnosisTest {
         private final String host;
         private String name;
         private boolean isDown;
+        private String failure = "refused";
         private long cluster = 1;
         private long leader = 0xa;
         private long applied = 100;
