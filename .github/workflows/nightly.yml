@@ -257,6 +257,24 @@ jobs:
           name: jepsen-reports
           path: target/jepsen
 
+  diagnose:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # The former release is built from the history.
+          fetch-depth: 0
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install -y etcd-server faketime iproute2 strace
+      - run: mvn -B -ntp package -Dmaven.test.skip=true
+      # Twelve broken clusters, of which kvctl diagnose must name the cause in its first line; and a large undo.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/diagnose
+
   consumers:
     runs-on: ubuntu-latest
     timeout-minutes: 30
