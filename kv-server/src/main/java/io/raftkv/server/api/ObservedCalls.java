@@ -12,6 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.server.audit.AuditLog;
@@ -43,7 +44,7 @@ public final class ObservedCalls implements ServerInterceptor {
             Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
     private static final Pattern TIMEOUT_TEXT = Pattern.compile("(\\d{1,8})([numSMH])");
 
-    /** The outcome in the audit log for a watch, whose stream goes on. */
+    /** The outcome in the audit log for a request within a stream, which has no status of its own. */
     private static final String REQUESTED = "Requested";
 
     /** What a new server reads from itself to warm up. These reads are not those of a client. */
@@ -138,8 +139,10 @@ public final class ObservedCalls implements ServerInterceptor {
                 return;
             }
             busiest.count(client());
-            if (audit != null && message instanceof WatchRequest watch && watch.hasCreateRequest()) {
-                audit.record(new Call(client(), method(), watch, null, REQUESTED, ""));
+            boolean namesItsTarget = message instanceof LeaseKeepAliveRequest
+                    || (message instanceof WatchRequest watch && watch.hasCreateRequest());
+            if (audit != null && namesItsTarget) {
+                audit.record(new Call(client(), method(), (Message) message, null, REQUESTED, ""));
             }
         }
 
@@ -205,8 +208,11 @@ public final class ObservedCalls implements ServerInterceptor {
                     : Status.CANCELLED;
         }
 
+        /** The requests of a stream have their own lines, so its end matters only if it has failed. */
         private void audit(Status outcome) {
-            if (audit != null && audit.covers(method()) && !isPractice()) {
+            boolean isEndOfStream =
+                    !type.clientSendsOneMessage() && (outcome.isOk() || outcome.getCode() == Status.Code.CANCELLED);
+            if (audit != null && !isEndOfStream && audit.covers(method()) && !isPractice()) {
                 audit.record(describe(outcome));
             }
         }

@@ -80,8 +80,8 @@ final class ClockComparison {
     }
 
     /** How far a value is above an interval, or below it if negative. */
-    private static double excess(double value, double from, double to) {
-        return value > to ? value - to : Math.min(0, value - from);
+    private static double excess(long value, long from, long to) {
+        return (double) (value > to ? value - to : Math.min(0, value - from));
     }
 
     private void warn() {
