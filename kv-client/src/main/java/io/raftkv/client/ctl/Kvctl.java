@@ -9,6 +9,7 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.OutcomeUnknownException;
 import io.raftkv.client.ServerPort;
 import io.raftkv.client.TlsConfig;
+import io.raftkv.client.ctl.apply.ApplyCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -183,6 +184,8 @@ public final class Kvctl {
                 .addSubcommand(new UserCommand(kvctl))
                 .addSubcommand(new RoleCommand(kvctl))
                 .addSubcommand(new AuthCommand(kvctl))
+                .addSubcommand(new ApplyCommand(kvctl::endpoints, kvctl::connectAs, in))
+                .addSubcommand(ApplyCommand.diff(kvctl::endpoints, kvctl::connectAs, in))
                 .addSubcommand(new MakeMirrorCommand(kvctl))
                 .addSubcommand(new VersionCommand())
                 .addSubcommand(new CommandLine.HelpCommand())
@@ -207,9 +210,11 @@ public final class Kvctl {
 
     /** Connects to other members of the same cluster. */
     KvClient connect(List<Endpoint> others) {
-        var config = KvClientConfig.of(others);
-        var login = credentials();
-        return open(login == null ? config : config.credentials(login.user(), login.password()), tls.config());
+        return connectAs(others, null);
+    }
+
+    private KvClient connectAs(List<Endpoint> others, @Nullable Credentials otherUser) {
+        return connect(others, tls.config(), otherUser == null ? credentials() : otherUser);
     }
 
     List<Endpoint> endpoints() {

@@ -1,0 +1,161 @@
+package io.raftkv.client.ctl.apply;
+
+import static io.raftkv.client.ctl.apply.Declaration.ROOT;
+
+import com.google.protobuf.TextFormat;
+import io.raftkv.client.Auth;
+import io.raftkv.client.Credentials;
+import io.raftkv.client.KeyRange;
+import io.raftkv.client.Permission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The steps to the declared roles and users. Everything is granted before anything is taken away, so a user who has a right
+ * at the start and at the end has it all the time. The user and the role {@code root} are never deleted.
+ */
+final class AuthPlan {
+
+    private final Auth auth;
+    private final List<Step> grants = new ArrayList<>();
+    private final List<Step> revocations = new ArrayList<>();
+
+    private AuthPlan(Auth auth) {
+        this.auth = auth;
+    }
+
+    /** @param logsIn whether the cluster accepts a password, which it tells only while it requires users */
+    static List<Step> of(Declaration declared, Auth auth, Predicate<Credentials> logsIn) {
+        if (declared.auth() == null && declared.roles() == null && declared.users() == null) {
+            return List.of();
+        }
+        boolean isEnabled = auth.status().enabled();
+        var plan = new AuthPlan(auth);
+        var roles = declared.roles();
+        if (roles != null) {
+            plan.planRoles(roles);
+        }
+        var users = declared.users();
+        if (users != null) {
+            plan.planUsers(users, isEnabled ? logsIn : any -> true);
+        }
+        var steps = new ArrayList<>(plan.grants);
+        steps.addAll(plan.revocations);
+        if (isEnabled && Boolean.FALSE.equals(declared.auth())) {
+            steps.add(Step.decisive("disable authentication", auth::disable));
+        } else if (!isEnabled && Boolean.TRUE.equals(declared.auth())) {
+            steps.add(Step.decisive("enable authentication", () -> enable(declared, auth)));
+        }
+        return steps;
+    }
+
+    /** An old password of root would lock everybody out, and cannot be told from the declared one until then. */
+    private static void enable(Declaration declared, Auth auth) {
+        var root = declared.rootLogin();
+        if (root != null) {
+            auth.changePassword(root);
+        }
+        auth.enable();
+    }
+
+    private void planRoles(Map<String, List<Permission>> declared) {
+        var present = auth.roles().names();
+        declared.forEach((role, wanted) -> {
+            if (!present.contains(role)) {
+                grants.add(Step.change("add role " + role, () -> auth.addRole(role)));
+            }
+            planPermissions(
+                    role,
+                    wanted,
+                    present.contains(role) ? auth.permissionsOf(role).permissions() : List.of());
+        });
+        for (String role : present) {
+            if (!declared.containsKey(role) && !role.equals(ROOT)) {
+                revocations.add(Step.change("delete role " + role, () -> auth.deleteRole(role)));
+            }
+        }
+    }
+
+    private void planPermissions(String role, List<Permission> wanted, List<Permission> present) {
+        if (role.equals(ROOT)) {
+            return;
+        }
+        for (Permission permission : wanted) {
+            if (!present.contains(permission)) {
+                var grant = Step.change(
+                        "grant " + text(permission) + " to role " + role, () -> auth.grantPermission(role, permission));
+                // A grant replaces the permission for the same keys, and so may take a right away.
+                (permission.type() != Permission.Type.READWRITE && covers(present, permission) ? revocations : grants)
+                        .add(grant);
+            }
+        }
+        for (Permission permission : present) {
+            if (!covers(wanted, permission)) {
+                revocations.add(Step.change(
+                        "revoke " + text(permission) + " from role " + role,
+                        () -> auth.revokePermission(role, permission.range())));
+            }
+        }
+    }
+
+    private static boolean covers(List<Permission> all, Permission one) {
+        return all.stream().anyMatch(other -> other.range().equals(one.range()));
+    }
+
+    private void planUsers(Map<String, Declaration.User> declared, Predicate<Credentials> logsIn) {
+        var present = auth.users().names();
+        declared.forEach((name, user) -> {
+            var login = user.login();
+            if (!present.contains(name)) {
+                grants.add(Step.change(
+                        "add user " + name + (login == null ? " without a password" : ""),
+                        login == null ? () -> auth.addUserWithoutPassword(name) : () -> auth.addUser(login)));
+            } else if (login != null && !logsIn.test(login)) {
+                // The password may be the one of this run.
+                grants.add(Step.decisive("change the password of user " + name, () -> auth.changePassword(login)));
+            }
+            planRolesOf(name, user, present.contains(name) ? auth.rolesOf(name).names() : List.of());
+        });
+        for (String name : present) {
+            if (!declared.containsKey(name) && !name.equals(ROOT)) {
+                revocations.add(Step.change("delete user " + name, () -> auth.deleteUser(name)));
+            }
+        }
+    }
+
+    private void planRolesOf(String name, Declaration.User user, List<String> present) {
+        for (String role : user.roles()) {
+            if (!present.contains(role)) {
+                grants.add(Step.change("grant role " + role + " to user " + name, () -> auth.grantRole(name, role)));
+            }
+        }
+        for (String role : present) {
+            if (!user.roles().contains(role)) {
+                // First, because deleting the role would make this request fail.
+                revocations.addFirst(
+                        Step.change("revoke role " + role + " from user " + name, () -> auth.revokeRole(name, role)));
+            }
+        }
+    }
+
+    private static String text(Permission permission) {
+        var range = permission.range();
+        String key = "\"" + TextFormat.escapeBytes(range.key()) + "\"";
+        String keys;
+        if (range.equals(KeyRange.all())) {
+            keys = "all keys";
+        } else if (range.end().isEmpty()) {
+            keys = "key " + key;
+        } else if (range.equals(KeyRange.prefix(range.key()))) {
+            keys = "prefix " + key;
+        } else if (range.equals(KeyRange.from(range.key()))) {
+            keys = "the keys from " + key;
+        } else {
+            keys = "the keys from " + key + " to before \"" + TextFormat.escapeBytes(range.end()) + "\"";
+        }
+        return permission.type().name().toLowerCase(Locale.ROOT) + " on " + keys;
+    }
+}

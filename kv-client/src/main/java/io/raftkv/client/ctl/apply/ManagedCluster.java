@@ -1,0 +1,156 @@
+package io.raftkv.client.ctl.apply;
+
+import io.raftkv.client.Credentials;
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvException;
+import io.raftkv.client.Member;
+import io.raftkv.client.MemberStatus;
+import io.raftkv.client.RequestRefusedException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster that a run changes. It stays within reach although the run may remove the members at the given endpoints,
+ * enable authentication, or change its own password. For one thread; the methods fail like requests.
+ */
+final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
+
+    private static final String WRONG_PASSWORD = "authentication failed";
+
+    /** What a member says about itself. */
+    record State(Member member, Endpoint endpoint, MemberStatus status) {}
+
+    private final ApplyCommand.Connector connector;
+    private KvClient client;
+    private List<Endpoint> endpoints;
+
+    /** Null for the user of the command line, or none. */
+    private @Nullable Credentials login;
+
+    ManagedCluster(List<Endpoint> endpoints, ApplyCommand.Connector connector) {
+        this.connector = connector;
+        this.endpoints = endpoints;
+        this.client = connector.connect(endpoints, null);
+    }
+
+    /** Looks at the cluster, and returns all steps that it needs. They are valid until the next call. */
+    List<Step> plan(Declaration declared) {
+        var all = new LinkedHashSet<>(endpoints);
+        members(declared.rootLogin()).forEach(member -> endpointOf(member).forEach(all::add));
+        if (all.size() > endpoints.size()) {
+            reconnect(List.copyOf(all), login);
+        }
+        var steps = new ArrayList<>(new SpacePlan(declared, this).steps());
+        steps.addAll(AuthPlan.of(declared, client.auth(), this::logsIn));
+        var members = declared.members();
+        if (members == null) {
+            return steps;
+        }
+        var ofMembers = MemberPlan.of(members, this);
+        steps.addAll(ofMembers);
+        // A file that fits none of the members is for another cluster, whose users would be as wrong here.
+        return ofMembers.contains(MemberPlan.OTHER_CLUSTER) ? ofMembers : steps;
+    }
+
+    /** Becomes the root of the file if the present user is refused. */
+    private List<Member> members(@Nullable Credentials root) {
+        if (root != null && !root.equals(login)) {
+            try {
+                client.auth().roles();
+            } catch (RequestRefusedException refused) {
+                if (!logsIn(root)) {
+                    throw refused;
+                }
+                reconnect(endpoints, root);
+            }
+        }
+        return list();
+    }
+
+    private void reconnect(List<Endpoint> others, @Nullable Credentials user) {
+        var former = client;
+        client = connector.connect(others, user);
+        endpoints = others;
+        login = user;
+        former.close();
+    }
+
+    private boolean logsIn(Credentials user) {
+        try (var other = connector.connect(endpoints, user)) {
+            other.auth().rolesOf(user.user());
+            return true;
+        } catch (RequestRefusedException refused) {
+            if (refused.getMessage().contains(WRONG_PASSWORD)) {
+                return false;
+            }
+            throw refused;
+        }
+    }
+
+    KvClient client() {
+        return client;
+    }
+
+    /** Leaves out the members that do not answer. */
+    List<State> states(List<Member> members) {
+        return members.stream()
+                .flatMap(
+                        member -> endpointOf(member).filter(endpoints::contains).map(at -> state(member, at)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private @Nullable State state(Member member, Endpoint endpoint) {
+        try {
+            var status = client.status(endpoint);
+            return status.header().memberId() == member.id() ? new State(member, endpoint, status) : null;
+        } catch (KvException silent) {
+            return null;
+        }
+    }
+
+    private static Stream<Endpoint> endpointOf(Member member) {
+        try {
+            return member.clientUrls().stream().findFirst().map(Endpoint::parse).stream();
+        } catch (IllegalArgumentException unusable) {
+            return Stream.empty();
+        }
+    }
+
+    @Override
+    public List<Member> list() {
+        return client.memberList().members();
+    }
+
+    @Override
+    public Set<Long> answering(List<Member> members) {
+        return states(members).stream().map(state -> state.member().id()).collect(Collectors.toSet());
+    }
+
+    @Override
+    public void add(List<String> peerUrls, Member.Role role) {
+        client.memberAdd(peerUrls, role);
+    }
+
+    @Override
+    public void promote(long id) {
+        client.memberPromote(id);
+    }
+
+    @Override
+    public void remove(long id) {
+        client.memberRemove(id);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,96 @@
+package io.raftkv.client.ctl.apply;
+
+import io.raftkv.client.Alarm;
+import io.raftkv.client.Get;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.RequestRefusedException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The steps to the declared history, quota and alarms. */
+record SpacePlan(Declaration declared, ManagedCluster cluster) {
+
+    /** The history may grow by a tenth before it is compacted, so that a few writes do not make a compaction due. */
+    private static final int SLACK = 10;
+
+    private static final Get ANY_KEY = Get.of("\0");
+
+    List<Step> steps() {
+        var steps = new ArrayList<Step>();
+        var kept = declared.keptRevisions();
+        if (kept != null) {
+            planCompaction(kept, cluster.client(), steps);
+        }
+        if (declared.clearsAlarms()) {
+            planAlarms(steps);
+        }
+        var quota = declared.quota();
+        if (quota != null) {
+            planQuota(quota, steps);
+        }
+        return steps;
+    }
+
+    private static void planCompaction(long kept, KvClient client, List<Step> steps) {
+        long oldest = client.get(ANY_KEY).header().revision() - kept;
+        long tooOld = oldest - kept / SLACK - 1;
+        if (tooOld > 0 && isStored(tooOld, client)) {
+            steps.add(Step.upkeep(
+                    "compact the history to its last " + kept + " revisions", () -> client.compactPhysically(oldest)));
+        }
+    }
+
+    private static boolean isStored(long revision, KvClient client) {
+        try {
+            client.get(ANY_KEY.atRevision(revision));
+            return true;
+        } catch (RequestRefusedException refused) {
+            if (refused.code().equals("OUT_OF_RANGE")) {
+                return false;
+            }
+            throw refused;
+        }
+    }
+
+    /** Only a lack of space can be cured here. A member whose data differs must stay marked until it is replaced. */
+    private void planAlarms(List<Step> steps) {
+        var client = cluster.client();
+        var alarms = client.alarmList().alarms();
+        var others = alarms.stream()
+                .filter(alarm -> alarm.type() != Alarm.Type.NOSPACE)
+                .map(alarm -> Step.byHand("member " + Long.toHexString(alarm.memberId()) + " has the alarm "
+                        + alarm.type() + "; replace it, then run 'kvctl alarm disarm'"))
+                .toList();
+        steps.addAll(others);
+        if (alarms.isEmpty() || !others.isEmpty()) {
+            return;
+        }
+        boolean hasRoom = true;
+        for (var state : cluster.states(cluster.list())) {
+            var status = state.status();
+            if (status.dbSizeQuota() > 0 && status.dbSize() >= status.dbSizeQuota()) {
+                hasRoom = false;
+                String name = state.member().name();
+                if (status.dbSizeInUse() < status.dbSizeQuota()) {
+                    steps.add(Step.upkeep("defragment " + name, () -> client.defragment(state.endpoint())));
+                }
+                steps.add(Step.byHand("the alarm NOSPACE stays while " + name + " is over its quota; delete keys, keep"
+                        + " fewer revisions, or raise --quota-backend-bytes"));
+            }
+        }
+        if (hasRoom) {
+            steps.add(Step.decisive("disarm the alarm NOSPACE", client::alarmDisarm));
+        }
+    }
+
+    /** The quota is a flag of each server, which no request changes. */
+    private void planQuota(long quota, List<Step> steps) {
+        for (var state : cluster.states(cluster.list())) {
+            long present = Math.max(0, state.status().dbSizeQuota());
+            if (present != quota) {
+                steps.add(Step.byHand("restart " + state.member().name() + " with --quota-backend-bytes=" + quota
+                        + "; it has " + present));
+            }
+        }
+    }
+}

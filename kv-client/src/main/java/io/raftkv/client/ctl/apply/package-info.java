@@ -1,0 +1,7 @@
+/**
+ * {@code kvctl apply} and {@code kvctl diff}: bring a cluster to the state that a file declares.
+ *
+ * <p>Nothing is remembered between two runs. Each plan follows from the file and from what the cluster says now, and the
+ * cluster is safe after each of its steps. So a run may be interrupted anywhere.
+ */
+package io.raftkv.client.ctl.apply;

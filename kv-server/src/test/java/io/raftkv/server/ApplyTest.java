@@ -1,0 +1,216 @@
+package io.raftkv.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.client.Get;
+import io.raftkv.client.KeyRange;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
+import io.raftkv.client.Member;
+import io.raftkv.client.Permission;
+import io.raftkv.client.Put;
+import io.raftkv.client.RequestRefusedException;
+import io.raftkv.client.ctl.apply.ApplyCommand;
+import io.raftkv.server.config.Retention;
+import io.raftkv.server.config.ServerConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** {@code kvctl apply} with real servers. */
+class ApplyTest {
+    private static final int KILLED = 137;
+    private static final long QUOTA = 1 << 20;
+
+    private final TestServers.Place first = TestServers.place("n1");
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    private TestServers servers;
+    private KvClient client;
+    private boolean killsAfterEachChange;
+
+    @BeforeEach
+    void start() {
+        servers = new TestServers(directory);
+        servers.set(new ServerConfig.Upkeep(QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
+        servers.form(List.of(first));
+        client = TestServers.client(List.of(first));
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        servers.close();
+    }
+
+    @Test
+    void usersAndRolesEndAsDeclaredThoughEachRunIsKilledAfterOneChange() throws IOException {
+        client.auth().addRole("old");
+        client.auth().addRole("app");
+        client.auth().grantPermission("app", new Permission(Permission.Type.READWRITE, KeyRange.prefix("/app/")));
+        client.auth().grantPermission("app", new Permission(Permission.Type.READ, KeyRange.all()));
+        client.auth().addUserWithoutPassword("gone");
+        client.auth().addUserWithoutPassword("web");
+        client.auth().grantRole("web", "old");
+        Files.writeString(directory.resolve("secret"), "s3cret\r\n");
+        String file = """
+                auth: true
+                roles:
+                  - name: app
+                    permissions: [{type: read, prefix: /app/}, {type: write, key: /log}]
+                users:
+                  - {name: root, password-file: secret}
+                  - {name: web, roles: [app]}
+                """;
+
+        killsAfterEachChange = true;
+        for (int runs = 0; runs < 20 && apply(file) == KILLED; runs++) {
+            assertThat(lines).hasSize(runs + 1);
+        }
+
+        assertThat(lines)
+                .containsExactly(
+                        "grant write on key \"/log\" to role app",
+                        "add user root",
+                        "grant role root to user root",
+                        "grant role app to user web",
+                        "revoke role old from user web",
+                        "grant read on prefix \"/app/\" to role app",
+                        "revoke read on all keys from role app",
+                        "delete role old",
+                        "delete user gone",
+                        "enable authentication",
+                        "nothing to do");
+        try (var root = new KvClient(config().credentials("root", "s3cret"))) {
+            assertThat(root.auth().users().names()).containsExactly("root", "web");
+            assertThat(root.auth().rolesOf("web").names()).containsExactly("app");
+        }
+        assertThat(apply("users: []")).isEqualTo(1);
+        assertThat(lines.getLast()).contains("user name is empty");
+    }
+
+    @Test
+    void newMemberVotesBeforeTheOldOneIsRemovedThoughThatIsTheOnlyEndpoint() {
+        var second = TestServers.place("n2");
+        var third = TestServers.place("n3");
+        var growth = CompletableFuture.supplyAsync(() -> apply(members(first, second)));
+        await().until(() -> lines.stream().anyMatch(line -> line.startsWith("wait for n2 to start")));
+        servers.start(second, ServerConfig.Start.EXISTING, List.of(first));
+        assertThat(growth.join()).isZero();
+
+        var replacement = CompletableFuture.supplyAsync(() -> apply(members(second, third)));
+        await().until(() -> lines.stream().anyMatch(line -> line.startsWith("wait for n3 to start")));
+        assertThat(client.memberList().members()).hasSize(3);
+        servers.start(third, ServerConfig.Start.EXISTING, List.of(first, second));
+        assertThat(replacement.join()).as("%s", lines).isZero();
+
+        try (var remaining = TestServers.client(List.of(second, third))) {
+            assertThat(remaining.memberList().members())
+                    .allMatch(member -> member.role() == Member.Role.VOTER)
+                    .extracting(Member::name)
+                    .containsExactlyInAnyOrder("n2", "n3");
+        }
+    }
+
+    @Test
+    void neitherADryRunNorTheFileOfAnotherClusterChangesAnything() {
+        client.auth().addRole("kept");
+
+        assertThat(apply("roles: []", "--dry-run")).isZero();
+        assertThat(lines).containsExactly("delete role kept");
+        assertThat(apply("roles: []\n" + members(TestServers.place("n1")))).isEqualTo(1);
+        assertThat(lines.getLast()).contains("check --endpoints");
+        assertThat(apply("quota-backend-bytes: 5")).isEqualTo(1);
+        assertThat(lines.getLast()).endsWith("restart n1 with --quota-backend-bytes=5; it has " + QUOTA);
+        assertThat(client.auth().roles().names()).containsExactly("kept");
+    }
+
+    @Test
+    void alarmEndsOnlyWhenThereIsRoomAgain() {
+        var random = new Random(1);
+        var value = new byte[100_000];
+        assertThatThrownBy(() -> {
+                    while (true) {
+                        random.nextBytes(value);
+                        client.put(Put.of(ByteString.copyFromUtf8("k"), ByteString.copyFrom(value)));
+                    }
+                })
+                .isInstanceOf(RequestRefusedException.class);
+        await().until(() -> !client.alarmList().alarms().isEmpty());
+
+        assertThat(apply("alarms: none\nkeep-revisions: 1")).as("%s", lines).isZero();
+
+        assertThat(client.alarmList().alarms()).isEmpty();
+        assertThatThrownBy(() -> client.get(Get.of("k").atRevision(2))).hasMessageContaining("compacted");
+        assertThat(apply("alarms: none\nkeep-revisions: 1")).isZero();
+        assertThat(lines.getLast()).isEqualTo("nothing to do");
+        client.put("k", "fits");
+    }
+
+    private static String members(TestServers.Place... places) {
+        return Stream.of(places)
+                .map(place -> "  - {name: " + place.name() + ", peer-urls: ['" + place.peerUrl() + "']}\n")
+                .collect(Collectors.joining("", "members:\n", ""));
+    }
+
+    private KvClientConfig config() {
+        return KvClientConfig.of(List.of(first.endpoint())).requestTimeout(Duration.ofMinutes(1));
+    }
+
+    private int apply(String declaration, String... flags) {
+        Path file = directory.resolve("cluster.yaml");
+        try {
+            Files.writeString(file, declaration);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+        var command = new ApplyCommand(
+                () -> List.of(first.endpoint()),
+                (endpoints, user) -> {
+                    var config = KvClientConfig.of(endpoints).requestTimeout(Duration.ofSeconds(10));
+                    return new KvClient(user == null ? config : config.credentials(user.user(), user.password()));
+                },
+                InputStream.nullInputStream());
+        var output = new PrintWriter(Writer.nullWriter()) {
+            @Override
+            public void println(String line) {
+                lines.add(line);
+                if (killsAfterEachChange && !line.matches("nothing to do|kvctl .*")) {
+                    throw new CancellationException();
+                }
+            }
+        };
+        return new CommandLine(command)
+                .registerConverter(Duration.class, text -> Duration.parse("PT" + text))
+                .setOut(output)
+                .setErr(output)
+                .setExecutionExceptionHandler((failure, line, parsed) -> {
+                    assertThat(failure).isInstanceOf(CancellationException.class);
+                    return KILLED;
+                })
+                .execute(Stream.concat(Stream.of("-f", file.toString(), "--wait=2m"), Stream.of(flags))
+                        .toArray(String[]::new));
+    }
+}
