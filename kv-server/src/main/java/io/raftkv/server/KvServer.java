@@ -16,6 +16,7 @@ import io.raftkv.raft.transport.GrpcTransportConfig;
 import io.raftkv.raft.transport.ListenException;
 import io.raftkv.server.api.ClientPorts;
 import io.raftkv.server.api.PeerDiscoveryService;
+import io.raftkv.server.api.WaitingPorts;
 import io.raftkv.server.auth.Tokens;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
@@ -25,6 +26,7 @@ import io.raftkv.server.faults.ClockPage;
 import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SpaceQuota;
+import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.members.Enlistment;
@@ -171,7 +173,8 @@ public final class KvServer implements AutoCloseable {
         var tokens = Tokens.of(config.auth().tokens());
         var monitoring = new Monitoring(config, parts);
         var peerClient = new PeerClient(config.peerSecurity());
-        var enrolment = new Enrolment(config, peerClient);
+        var waitingPorts = parts.add(new WaitingPorts(config));
+        var enrolment = new Enrolment(config, peerClient, waitingPorts::show);
         if (!enrolment.hasData()) {
             enrolment.checkFounder();
             // Checked before the peer port is used, because the user may have to choose other ports.
@@ -206,7 +209,7 @@ public final class KvServer implements AutoCloseable {
         var stateMachine = new KvStateMachine(store, new SecureRandom(), answers.maxBytes() / 2);
         var node = parts.add(RaftNode.start(nodeConfig, environment, stateMachine, meters.registry()));
         if (founders != null) {
-            founders.await(node.participation());
+            founders.await(node.participation(), waitingPorts::show);
         }
         enrolment.started(identity);
         store.compaction().start(environment);
@@ -240,8 +243,10 @@ public final class KvServer implements AutoCloseable {
                 new MemberIds(identity.clusterId(), new SecureRandom()),
                 config.limits().maxLearners(),
                 config.limits().memberSafety());
-        discovery.open(
-                node::status, directory, new Enlistment(directory, changes, replicated), replicated::hashOnceApplied);
+        var enlistment = new Enlistment(directory, changes, replicated);
+        discovery.open(node::status, directory, enlistment, replicated::hashOnceApplied);
+        discovery.open(new Admission(
+                config, identity, enlistment, peerClient, () -> store.auth().isEnabled()));
         var removalWatch = new RemovalWatch(node, directory, identity, peerClient);
         var halfATimeout = config.timers().electionTimeout().dividedBy(2);
         parts.repeat("removal-watch", halfATimeout, halfATimeout, removalWatch::look);
@@ -267,6 +272,7 @@ public final class KvServer implements AutoCloseable {
         if (config.upkeep().initialCorruptCheck()) {
             InitialCorruptCheck.run(corruptionCheck, replicated, identity);
         }
+        waitingPorts.close();
         var ports = parts.add(ClientPorts.open(
                 config,
                 services,

@@ -5,9 +5,9 @@ import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.MemberRemovedException;
+import io.raftkv.server.members.PeerClient;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.security.Security;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -44,12 +44,7 @@ public final class KvServerMain {
 
     /** Runs one server until it is stopped. */
     public static void main(String[] arguments) {
-        // By default Java caches the addresses of a name for 30 s, and an unknown name for 10 s. Members can move
-        // faster than that.
-        Security.setProperty("networkaddress.cache.ttl", "0");
-        Security.setProperty("networkaddress.cache.negative.ttl", "0");
-        // TLS keeps keys in key stores in memory. The default type would encrypt them there, which takes seconds.
-        Security.setProperty("keystore.type", "jks");
+        PeerClient.prepareProcess();
         new KvServerMain().run(List.of(arguments));
     }
 

@@ -29,7 +29,7 @@ class PeerTlsTest {
 
     @Test
     void membersJoinAndReplicateOverTls() throws Exception {
-        try (var servers = new TestServers(directory, selfSigned())) {
+        try (var servers = new TestServers(directory, selfSigned(directory))) {
             var first = TestServers.secured(TestServers.place("n1"));
             var second = TestServers.secured(TestServers.place("n2"));
             servers.form(List.of(first));
@@ -56,7 +56,7 @@ class PeerTlsTest {
 
     @Test
     void aCertificateThatIsMissingIsNamed() throws Exception {
-        var tls = selfSigned();
+        var tls = selfSigned(directory);
         Files.delete(tls.trustedCa());
         try (var servers = new TestServers(directory, tls)) {
             var first = TestServers.secured(TestServers.place("n1"));
@@ -68,7 +68,8 @@ class PeerTlsTest {
     }
 
     /** One key for all servers, with a self-signed certificate. */
-    private PeerSecurity.Tls selfSigned() throws IOException, InterruptedException, GeneralSecurityException {
+    static PeerSecurity.Tls selfSigned(Path directory)
+            throws IOException, InterruptedException, GeneralSecurityException {
         var store = directory.resolve("keys.p12");
         var keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
@@ -97,8 +98,12 @@ class PeerTlsTest {
         assertThat(keytool.waitFor()).as(output).isZero();
         var keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
         var certificate = pem(
-                "certificate.pem", "CERTIFICATE", keys.getCertificate("member").getEncoded());
+                directory,
+                "certificate.pem",
+                "CERTIFICATE",
+                keys.getCertificate("member").getEncoded());
         var key = pem(
+                directory,
                 "key.pem",
                 "PRIVATE KEY",
                 keys.getKey("member", PASSWORD.toCharArray()).getEncoded());
@@ -106,7 +111,7 @@ class PeerTlsTest {
         return new PeerSecurity.Tls(certificate, key, authority, PeerSecurity.ClientAuth.REQUIRED);
     }
 
-    private Path pem(String name, String kind, byte[] content) throws IOException {
+    private static Path pem(Path directory, String name, String kind, byte[] content) throws IOException {
         var text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
         return Files.writeString(
                 directory.resolve(name), "-----BEGIN " + kind + "-----\n" + text + "\n-----END " + kind + "-----\n");

@@ -47,6 +47,7 @@ final class TestServers implements AutoCloseable {
     private final PeerSecurity security;
     private final ServerConfig.Limits limits;
     private ServerConfig.Upkeep upkeep = ServerConfig.Upkeep.DEFAULTS;
+    private String token = "tests";
     private final Map<String, KvServer> running = new LinkedHashMap<>();
 
     TestServers(Path directory) {
@@ -66,6 +67,11 @@ final class TestServers implements AutoCloseable {
     /** From now on, servers start with these settings. */
     void set(ServerConfig.Upkeep newUpkeep) {
         upkeep = newUpkeep;
+    }
+
+    /** From now on, servers start with this {@code --initial-cluster-token}. */
+    void setToken(String newToken) {
+        token = newToken;
     }
 
     /** Chooses addresses for a server, with ports that are currently free. */
@@ -102,7 +108,7 @@ final class TestServers implements AutoCloseable {
                 security,
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
-                new ServerConfig.InitialCluster(members, "tests", start),
+                new ServerConfig.InitialCluster(members, token, start),
                 TIMERS,
                 limits,
                 ServerConfig.LogKeeping.DEFAULTS,

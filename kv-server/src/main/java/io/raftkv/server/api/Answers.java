@@ -10,6 +10,7 @@ import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.kv.AnswerMemory;
+import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.MemberException;
 import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
@@ -73,6 +74,7 @@ final class Answers {
             case MemberException refused ->
                 Status.fromCode(Status.Code.valueOf(refused.error().statusCode()))
                         .withDescription(refused.error().text());
+            case Admission.RefusedException refused -> Status.FAILED_PRECONDITION.withDescription(refused.getMessage());
             case RaftException raft -> statusOf(raft);
             case CancellationException stopped -> Status.UNAVAILABLE.withDescription("etcdserver: server stopped");
             default -> {

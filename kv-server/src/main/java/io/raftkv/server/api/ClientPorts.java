@@ -45,8 +45,8 @@ public final class ClientPorts implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientPorts.class);
 
-    private static final String CLIENT_FLAG = "--listen-client-urls";
-    private static final String METRICS_FLAG = "--listen-metrics-urls";
+    static final String CLIENT_FLAG = "--listen-client-urls";
+    static final String METRICS_FLAG = "--listen-metrics-urls";
     private static final String PEER_FLAG = "--listen-peer-urls";
 
     /**
@@ -272,7 +272,7 @@ public final class ClientPorts implements AutoCloseable {
         metricsChannels.add(bound.channel());
     }
 
-    private static StartRefusedException cannotListen(Url url, String flag, @Nullable Throwable failure) {
+    static StartRefusedException cannotListen(Url url, String flag, @Nullable Throwable failure) {
         Throwable root = failure;
         while (root != null && root.getCause() != null) {
             root = root.getCause();

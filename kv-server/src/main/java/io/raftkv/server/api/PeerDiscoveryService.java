@@ -3,6 +3,7 @@ package io.raftkv.server.api;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.Enlistment;
 import io.raftkv.server.members.Member;
@@ -11,6 +12,8 @@ import io.raftkv.server.members.Roster;
 import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.proto.ClockAnswer;
 import io.raftkv.server.proto.ClockRequest;
+import io.raftkv.server.proto.DismissAnswer;
+import io.raftkv.server.proto.DismissRequest;
 import io.raftkv.server.proto.MembersAnswer;
 import io.raftkv.server.proto.MembersRequest;
 import io.raftkv.server.proto.NewcomerAnswer;
@@ -22,6 +25,8 @@ import io.raftkv.server.proto.PeerMember;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -55,6 +60,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     private final LongSupplier clock;
     private volatile boolean isFounding;
     private volatile @Nullable Parts parts;
+    private volatile @Nullable Admission admission;
 
     /** Answers no requests before {@link #found} or {@link #open}. */
     public PeerDiscoveryService(ClusterIdentity identity) {
@@ -90,6 +96,11 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
         parts = new Parts(status, directory, enlistment, hash);
     }
 
+    /** From now on, changes the members at the request of other servers. */
+    public void open(Admission newAdmission) {
+        admission = newAdmission;
+    }
+
     @Override
     public void members(MembersRequest request, StreamObserver<MembersAnswer> observer) {
         var open = parts;
@@ -115,10 +126,17 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                         .setMemberId(identity.memberId())
                         .addAllMembers(print(known.roster()))
                         .addAllRemoved(known.roster().removed())
+                        .addAllFounders(founders())
                         .setFounding(founding)
                         .setConfirmed(known.isConfirmed())
                         .build(),
                 observer);
+    }
+
+    private List<PeerMember> founders() {
+        return identity.origin() == ClusterIdentity.Origin.FOUNDER
+                ? print(new Roster(identity.members(), true, Set.of(), new TreeSet<>()))
+                : List.of();
     }
 
     private static CompletableFuture<Known> own(Parts open) {
@@ -143,6 +161,26 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     @Override
     public void replace(NewcomerRequest request, StreamObserver<NewcomerAnswer> observer) {
         enlist(enlistment -> enlistment.replace(request, request.getReplacedId()), observer);
+    }
+
+    @Override
+    public void admit(NewcomerRequest request, StreamObserver<NewcomerAnswer> observer) {
+        var open = admission;
+        if (open == null) {
+            refuse(observer);
+            return;
+        }
+        enlist(enlistment -> open.admit(request), observer);
+    }
+
+    @Override
+    public void dismiss(DismissRequest request, StreamObserver<DismissAnswer> observer) {
+        var open = admission;
+        if (open == null) {
+            refuse(observer);
+            return;
+        }
+        Answers.send(open.dismiss(request), roster -> DismissAnswer.getDefaultInstance(), observer);
     }
 
     @Override

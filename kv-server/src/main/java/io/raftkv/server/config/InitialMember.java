@@ -14,9 +14,10 @@ public record InitialMember(String name, Url peerUrl) {
     private static final String FLAG = "--initial-cluster";
 
     /**
-     * Parses {@code name=url,name=url,...}. Like etcd, it accepts a comma at the end, which templates produce.
+     * Parses {@code name=url,name=url,...}. Accepts a comma at the end and repeated entries, because templates
+     * produce both.
      *
-     * @throws StartRefusedException if an entry is malformed, or a name or URL occurs twice
+     * @throws StartRefusedException if an entry is malformed, or two different entries have the same name or URL
      */
     public static List<InitialMember> parseList(String text) {
         var members = new ArrayList<InitialMember>();
@@ -27,6 +28,9 @@ public record InitialMember(String name, Url peerUrl) {
             }
             var name = entry.substring(0, equals).strip();
             var url = Url.parse(FLAG, entry.substring(equals + 1).strip());
+            if (members.contains(new InitialMember(name, url))) {
+                continue;
+            }
             for (var other : members) {
                 if (other.name.equals(name)) {
                     throw new StartRefusedException(FLAG + " contains the name " + name

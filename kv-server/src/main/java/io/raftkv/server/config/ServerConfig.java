@@ -118,6 +118,9 @@ public record ServerConfig(
         /** The only instance of {@link Joining}. */
         Start EXISTING = new Joining();
 
+        /** The only instance of {@link Searching}. */
+        Start AUTO = new Searching();
+
         /** The server forms a new cluster together with others. */
         record Founding() implements Start {}
 
@@ -131,6 +134,18 @@ public record ServerConfig(
          * @param damaged id of the damaged member
          */
         record Rebuilding(long damaged) implements Start {}
+
+        /** The server joins the cluster if there is one. It forms a new one if no initial member has data. */
+        record Searching() implements Start {}
+
+        /**
+         * If the cluster has a member with this server's name and peer URL whose data this server lacks, the server
+         * replaces that member.
+         *
+         * @param otherwise how the server starts if there is no such member
+         * @param delay how long the server waits for the data to appear
+         */
+        record RebuildingIfLost(Start otherwise, Duration delay) implements Start {}
     }
 
     /**
@@ -149,6 +164,16 @@ public record ServerConfig(
         /** Copies the list. */
         public InitialCluster {
             members = List.copyOf(members);
+        }
+
+        /** How the server starts unless it replaces a member automatically. */
+        public Start startUnlessLost() {
+            return start instanceof Start.RebuildingIfLost rebuilding ? rebuilding.otherwise() : start;
+        }
+
+        /** Whether the server may change the members of the cluster without an operator. */
+        public boolean isAutomatic() {
+            return start instanceof Start.Searching || start instanceof Start.RebuildingIfLost;
         }
     }
 

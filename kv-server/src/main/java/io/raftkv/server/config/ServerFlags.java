@@ -46,7 +46,8 @@ final class ServerFlags {
             "STATE",
             "new",
             "'new': the members of --initial-cluster form a cluster. 'existing': this member was added to an existing"
-                    + " cluster (kvctl member add). Ignored if the data directory has data.");
+                    + " cluster (kvctl member add). 'auto': join the cluster if there is one, and form it if all members"
+                    + " of --initial-cluster run without data. Ignored if the data directory has data.");
     private static final Flag INITIAL_CLUSTER_TOKEN = FLAGS.text(
             "--initial-cluster-token",
             "TOKEN",
@@ -57,7 +58,13 @@ final class ServerFlags {
             "ID",
             "The id of this server's member (see kvctl member list), if its data is damaged or lost. The other members"
                     + " replace it with a new member, its data is moved aside, and this server starts as the new member."
-                    + " Ignored if the data belongs to another member, such as the new one.");
+                    + " Ignored if the data belongs to another member, such as the new one. 'auto': replace the member"
+                    + " with this server's name and peer URL if the data directory is empty. Together with"
+                    + " --initial-cluster-state=auto, a server that was removed also joins again.");
+    private static final Flag REBUILD_DELAY = FLAGS.duration(
+            "--rebuild-delay",
+            "1m",
+            "How long --rebuild-from-peers=auto waits for the data to appear, because a volume may be mounted late.");
     private static final Flag HEARTBEAT_INTERVAL =
             FLAGS.number("--heartbeat-interval", "MS", 100, "How often the leader sends heartbeats, in milliseconds.");
     private static final Flag ELECTION_TIMEOUT = FLAGS.number(
@@ -271,11 +278,16 @@ final class ServerFlags {
         var ofState = switch (state) {
             case "new" -> ServerConfig.Start.NEW;
             case "existing" -> ServerConfig.Start.EXISTING;
+            case "auto" -> ServerConfig.Start.AUTO;
             default ->
                 throw new StartRefusedException(
-                        "--initial-cluster-state '" + state + "': expected 'new' or 'existing'");
+                        "--initial-cluster-state '" + state + "': expected 'new', 'existing' or 'auto'");
         };
         var damagedMember = values.textOrNull(REBUILD);
+        var delay = values.duration(REBUILD_DELAY);
+        if ("auto".equals(damagedMember)) {
+            return new ServerConfig.Start.RebuildingIfLost(ofState, delay);
+        }
         return damagedMember == null ? ofState : new ServerConfig.Start.Rebuilding(memberId(damagedMember));
     }
 
@@ -285,7 +297,7 @@ final class ServerFlags {
         } catch (NumberFormatException malformed) {
             throw new StartRefusedException(
                     REBUILD.name() + " '" + text + "': expected the hexadecimal id of the damaged member, see kvctl"
-                            + " member list",
+                            + " member list, or 'auto'",
                     malformed);
         }
     }

@@ -51,6 +51,11 @@ final class ClaimFile {
         }
     }
 
+    /** Whether the file exists and contains this number. */
+    boolean has(long number) {
+        return Files.exists(file) && draw() == number;
+    }
+
     /** Deletes the file, after the server has stored its id. */
     void delete() {
         try {

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 /**
  * The permanent identity of this server and of its cluster. The ids of a new cluster and its founders are hashes of the
  * settings of their first start (names, peer URLs, token). So all founders know all ids without asking each other, and
- * clusters with different settings never accept each other's messages.
+ * clusters with different settings never accept each other's messages. The ids of founders with {@code
+ * --initial-cluster-state=auto} also depend on their disks, see {@link Candidate}.
  *
  * @param clusterId 64-bit, never 0
  * @param memberId 64-bit, never 0
@@ -64,16 +65,20 @@ public record ClusterIdentity(
 
     private static ClusterIdentity founding(
             Origin origin, InitialMember own, List<InitialMember> founders, String token, String data) {
+        var members = founders.stream().map(member -> founder(member, token)).toList();
+        return founding(origin, founder(own, token), members, token, data);
+    }
+
+    /** The identity of one of these founders, whose ids are already known. */
+    static ClusterIdentity founding(Origin origin, Member own, List<Member> founders, String token, String data) {
         var members = founders.stream()
-                .map(member -> founder(member, token))
                 .sorted((a, b) -> Long.compareUnsigned(a.id(), b.id()))
                 .toList();
         var ids = String.join(",", members.stream().map(Member::hexId).toList());
-        long self = founder(own, token).id();
         long cluster = data.isEmpty()
                 ? MemberIds.hash("cluster", token, ids)
                 : MemberIds.hash("restored cluster", token, ids, data);
-        return new ClusterIdentity(cluster, self, own.name(), origin, token, members);
+        return new ClusterIdentity(cluster, own.id(), own.name(), origin, token, members);
     }
 
     private static Member founder(InitialMember member, String token) {

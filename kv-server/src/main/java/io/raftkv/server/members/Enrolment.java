@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,20 @@ public final class Enrolment {
     private final ServerConfig config;
     private final PeerClient peers;
     private final MemberFile file;
+    private final Consumer<String> waiting;
 
     /** The enrolment of a server with this configuration. */
     public Enrolment(ServerConfig config, PeerClient peers) {
+        this(config, peers, reason -> {});
+    }
+
+    /**
+     * The enrolment of a server that reports why it waits.
+     *
+     * @param waiting receives the reason again and again, on the thread that waits
+     */
+    public Enrolment(ServerConfig config, PeerClient peers, Consumer<String> waiting) {
+        this.waiting = waiting;
         this.config = config;
         this.peers = peers;
         this.file = new MemberFile(config.dataDir());
@@ -41,13 +53,14 @@ public final class Enrolment {
      * @throws StartRefusedException if it is not
      */
     public void checkFounder() {
-        if (config.cluster().start() instanceof ServerConfig.Start.Founding && file.read() == null) {
+        if (config.cluster().startUnlessLost() instanceof ServerConfig.Start.Founding && file.read() == null) {
             config.ownEntry();
         }
     }
 
     /**
      * Finds out which member this server is. Can block for several seconds, because it may have to ask other members.
+     * With a flag that is set to {@code auto}, it blocks until the server has found its place.
      *
      * @throws StartRefusedException if the server must not start, or cannot find out which member it is
      * @throws MemberRemovedException if this member was removed from the cluster
@@ -59,17 +72,51 @@ public final class Enrolment {
                 return rebuild.newIdentity();
             }
         }
-        var written = file.read();
-        if (written != null) {
-            requireSameMember(written.identity());
-            requireData(written);
-            refuseIfRemoved(written.identity());
-            return written.identity();
+        while (true) {
+            var written = file.read();
+            var identity = written == null ? firstIdentity() : laterIdentity(written);
+            if (identity != null) {
+                return identity;
+            }
         }
+    }
+
+    /** Returns null if the data directory has changed meanwhile. */
+    private @Nullable ClusterIdentity laterIdentity(MemberFile.Content written) {
+        var identity = written.identity();
+        requireSameMember(identity);
+        boolean rejoins =
+                config.cluster().start() instanceof ServerConfig.Start.RebuildingIfLost(var otherwise, var delay)
+                        && otherwise instanceof ServerConfig.Start.Searching;
+        boolean removed = wasRemoved(identity);
+        if (removed && rejoins) {
+            return new Placement(config, peers, written, waiting).find();
+        }
+        requireData(written);
+        if (removed) {
+            throw new MemberRemovedException(identity);
+        }
+        return identity;
+    }
+
+    /** Returns null if the data directory has changed meanwhile. */
+    private @Nullable ClusterIdentity firstIdentity() {
+        var start = config.cluster().start();
         // If there is data but no file, this is a founder whose first start was interrupted.
-        return config.cluster().start() instanceof ServerConfig.Start.Founding || hasData()
-                ? ClusterIdentity.founding(config)
-                : join();
+        boolean founds = config.cluster().startUnlessLost() instanceof ServerConfig.Start.Founding || hasData();
+        if (founds && !(start instanceof ServerConfig.Start.RebuildingIfLost && hasRunBefore())) {
+            return ClusterIdentity.founding(config);
+        }
+        return config.cluster().isAutomatic() ? new Placement(config, peers, null, waiting).find() : join();
+    }
+
+    /** Whether another server knows that a member with this server's peer URL has been running. */
+    private boolean hasRunBefore() {
+        var own = config.ownEntry().peerUrl().toString();
+        return peers.survey(Placement.others(config)).values().stream()
+                .flatMap(answer -> answer.getMembersList().stream())
+                .anyMatch(member ->
+                        member.getStarted() && member.getPeerUrlsList().contains(own));
     }
 
     /**
@@ -117,6 +164,9 @@ public final class Enrolment {
         if (!content.equals(file.read())) {
             file.write(content);
         }
+        if (config.cluster().isAutomatic()) {
+            new ClaimFile(config.dataDir()).delete(); // of a start that was interrupted
+        }
     }
 
     /**
@@ -130,8 +180,9 @@ public final class Enrolment {
     /** Recognizes the wrong data directory. Operators often delete the flags for the first start, so these may be missing. */
     private void requireSameMember(ClusterIdentity written) {
         String token = config.cluster().token();
+        var start = config.cluster().startUnlessLost();
         boolean sameCluster = written.origin() != ClusterIdentity.Origin.FOUNDER
-                || !(config.cluster().start() instanceof ServerConfig.Start.Founding)
+                || !(start instanceof ServerConfig.Start.Founding || start instanceof ServerConfig.Start.Searching)
                 || token.equals(ServerConfig.InitialCluster.DEFAULT_TOKEN)
                 || token.equals(written.token());
         if (!written.name().equals(config.name()) || !sameCluster) {
@@ -170,10 +221,8 @@ public final class Enrolment {
      * A check without guarantee: the other members may be down, or may not know about the removal yet. In that case the
      * server finds out while it runs.
      */
-    private void refuseIfRemoved(ClusterIdentity identity) {
-        for (var answer : peers.survey(otherUrls(identity)).values()) {
-            refuseIfIn(answer, identity);
-        }
+    private boolean wasRemoved(ClusterIdentity identity) {
+        return peers.survey(otherUrls(identity)).values().stream().anyMatch(answer -> isRemoved(answer, identity));
     }
 
     static void refuseIfIn(MembersAnswer answer, ClusterIdentity identity) {
@@ -206,12 +255,7 @@ public final class Enrolment {
                         + "; add this server first (kvctl member add --peer-urls=" + newcomer.peerUrl()
                         + "), or correct --initial-advertise-peer-urls. The members are "
                         + NewcomerQuestion.print(answer.getMembersList()));
-            case STARTED_BEFORE ->
-                throw new StartRefusedException("the member with peer URL " + newcomer.peerUrl()
-                        + " has already been running, but data directory " + config.dataDir()
-                        + " is empty: without its data it must not continue as the same member. Check --data-dir. If"
-                        + " the data is lost, rebuild this member from its peers with --rebuild-from-peers="
-                        + NewcomerQuestion.idOf(newcomer.peerUrl(), answer.getMembersList()));
+            case STARTED_BEFORE -> throw newcomer.startedBefore(answer);
             case OTHER_MEMBER, UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
         };
     }

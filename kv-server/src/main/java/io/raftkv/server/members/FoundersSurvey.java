@@ -7,6 +7,7 @@ import io.raftkv.server.config.Url;
 import io.raftkv.server.proto.MembersAnswer;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Asks the other founders whether they object to this one: because they belong to another cluster, or because this
@@ -16,6 +17,8 @@ import java.util.concurrent.CompletionStage;
  * @param others all founders except this one
  */
 public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdentity identity, Collection<Url> others) {
+
+    private static final int SHORT_WAIT_ROUNDS = 3;
 
     /**
      * Asks once.
@@ -41,9 +44,18 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
      * @throws MemberRemovedException if this member was removed from the cluster
      */
     public void await(CompletionStage<Void> participation) {
+        await(participation, reason -> {});
+    }
+
+    /**
+     * Like {@link #await(CompletionStage)}.
+     *
+     * @param waiting receives the reason again and again, unless the wait is short
+     */
+    public void await(CompletionStage<Void> participation, Consumer<String> waiting) {
         var beginning = participation.toCompletableFuture();
         int enough = identity.members().size() / 2;
-        while (true) {
+        for (long round = 1; ; round++) {
             int answered = refuseIfAnyoneObjects();
             if (beginning.isCompletedExceptionally()) {
                 throw lostData();
@@ -51,16 +63,10 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
             if (beginning.isDone() && answered >= enough) {
                 return;
             }
-            pause();
-        }
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(Pause.RETRY);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new StartRefusedException("interrupted while waiting for the other founders", interrupted);
+            if (round > SHORT_WAIT_ROUNDS) {
+                waiting.accept("waiting for the other founders");
+            }
+            Pause.beforeStart(Pause.RETRY);
         }
     }
 

@@ -90,7 +90,7 @@ record NewcomerQuestion(ServerConfig config, NewcomerRequest request) {
                 answer.getMembersList().stream().map(NewcomerQuestion::member).toList());
     }
 
-    private static Member member(PeerMember member) {
+    static Member member(PeerMember member) {
         return new Member(member.getId(), member.getName(), member.getPeerUrlsList(), List.of(), Member.Role.VOTER);
     }
 
@@ -103,12 +103,21 @@ record NewcomerQuestion(ServerConfig config, NewcomerRequest request) {
     }
 
     /** The id of the member with this peer URL, for messages. */
-    static String idOf(String peerUrl, List<PeerMember> members) {
+    private static String idOf(String peerUrl, List<PeerMember> members) {
         return members.stream()
                 .filter(member -> member.getPeerUrlsList().contains(peerUrl))
                 .map(member -> Long.toHexString(member.getId()))
                 .findFirst()
                 .orElse("<its id>");
+    }
+
+    /** The refusal for a server whose member has already been running. */
+    StartRefusedException startedBefore(NewcomerAnswer answer) {
+        return new StartRefusedException("the member with peer URL " + peerUrl()
+                + " has already been running, but data directory " + config.dataDir()
+                + " is empty: without its data it must not continue as the same member. Check --data-dir. If"
+                + " the data is lost, rebuild this member from its peers with --rebuild-from-peers="
+                + idOf(peerUrl(), answer.getMembersList()));
     }
 
     /** The refusal for an answer that this version does not support. */

@@ -1,16 +1,28 @@
 package io.raftkv.server.members;
 
+import io.raftkv.server.config.StartRefusedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Delays that do not block a thread. */
+/** Delays between attempts. */
 final class Pause {
     /** Between two attempts of an operation that waits for other members. */
     static final Duration RETRY = Duration.ofMillis(100);
 
     private Pause() {}
 
+    /** Blocks the thread that starts the server. */
+    static void beforeStart(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new StartRefusedException("interrupted while waiting for the other members", interrupted);
+        }
+    }
+
+    /** A delay that blocks no thread. */
     static CompletableFuture<Void> of(Duration time) {
         return CompletableFuture.runAsync(
                 () -> {}, CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS));

@@ -1,8 +1,10 @@
 package io.raftkv.server.members;
 
+import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -10,6 +12,9 @@ import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
+import io.raftkv.server.proto.CandidateAnswer;
+import io.raftkv.server.proto.CandidateRequest;
+import io.raftkv.server.proto.DismissRequest;
 import io.raftkv.server.proto.MembersAnswer;
 import io.raftkv.server.proto.MembersRequest;
 import io.raftkv.server.proto.NewcomerAnswer;
@@ -22,6 +27,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.security.Security;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -55,11 +61,11 @@ public final class PeerClient {
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
 
     /** A server did not answer, or answered that it cannot help. */
-    static final class NoAnswerException extends Exception {
+    public static final class NoAnswerException extends Exception {
         private static final long serialVersionUID = 1;
 
         private NoAnswerException(String reason) {
-            super(reason);
+            super(reason.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " "));
         }
     }
 
@@ -81,6 +87,16 @@ public final class PeerClient {
         }
     }
 
+    /** Changes settings of the whole JVM. A program that connects to members should call this first. */
+    public static void prepareProcess() {
+        // By default Java caches the addresses of a name for 30 s, and an unknown name for 10 s. Members can move
+        // faster than that.
+        Security.setProperty("networkaddress.cache.ttl", "0");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        // TLS keeps keys in key stores in memory. The default type would encrypt them there, which takes seconds.
+        Security.setProperty("keystore.type", "jks");
+    }
+
     /**
      * Asks all servers at the same time for the list of members. Waits a second, or a few with TLS, for servers that do not respond.
      *
@@ -89,6 +105,14 @@ public final class PeerClient {
     public Map<Url, MembersAnswer> survey(Collection<Url> urls) {
         var question = MembersRequest.getDefaultInstance();
         return askAll(urls, url -> membersOrNull(url, question));
+    }
+
+    /** Like {@link #survey}, but returns only the answers that a majority has confirmed. */
+    public Map<Url, MembersAnswer> confirmedSurvey(Collection<Url> urls) {
+        var question = MembersRequest.newBuilder().setConfirmed(true).build();
+        var answers = askAll(urls, url -> membersOrNull(url, question));
+        answers.values().removeIf(answer -> !answer.getConfirmed());
+        return answers;
     }
 
     private static <A> Map<Url, A> askAll(Collection<Url> urls, Function<Url, @Nullable A> question) {
@@ -178,6 +202,42 @@ public final class PeerClient {
     /** Asks a server to replace the member at the newcomer's peer URL with the newcomer. */
     NewcomerAnswer replace(Url url, NewcomerRequest newcomer) throws NoAnswerException {
         return ask(url, PeerDiscoveryGrpc.getReplaceMethod(), newcomer, NEWCOMER_PATIENCE);
+    }
+
+    /** Asks a server to find, add or replace the member at the newcomer's peer URL. */
+    NewcomerAnswer admit(Url url, NewcomerRequest newcomer) throws NoAnswerException {
+        return ask(url, PeerDiscoveryGrpc.getAdmitMethod(), newcomer, NEWCOMER_PATIENCE);
+    }
+
+    /** Asks a server that is looking for its place who it is. */
+    CandidateAnswer candidate(Url url) throws NoAnswerException {
+        return ask(url, PeerDiscoveryGrpc.getCandidateMethod(), CandidateRequest.getDefaultInstance(), surveyPatience);
+    }
+
+    /** The answers of those servers that are looking for their place. */
+    Map<Url, CandidateAnswer> candidates(Collection<Url> urls) {
+        return askAll(urls, url -> {
+            try {
+                return listens(url) ? candidate(url) : null;
+            } catch (NoAnswerException none) {
+                return null;
+            }
+        });
+    }
+
+    /**
+     * Asks a server to remove a member.
+     *
+     * @throws NoAnswerException if the member may not have been removed
+     */
+    public void dismiss(Url url, long cluster, long member) throws NoAnswerException {
+        var request = DismissRequest.newBuilder().setClusterId(cluster).setMemberId(member);
+        ask(url, PeerDiscoveryGrpc.getDismissMethod(), request.build(), NEWCOMER_PATIENCE);
+    }
+
+    /** Offers a service at a URL, secured like the requests of this client. The caller must shut it down. */
+    Server listen(Url url, BindableService service) {
+        return channels.listen(url.resolve("--listen-peer-urls"), service);
     }
 
     private <Q, A> A ask(Url url, MethodDescriptor<Q, A> method, Q question, Duration patience)

@@ -1,19 +1,7 @@
 package io.raftkv.server.members;
 
-import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +15,6 @@ import org.slf4j.LoggerFactory;
 final class Rebuild {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rebuild.class);
-
-    private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS", Locale.ROOT);
-
-    private static final String DAMAGED = "damaged-";
-    private static final List<String> DATA = List.of("raft", "store");
 
     private final ServerConfig config;
     private final PeerClient peers;
@@ -91,11 +74,7 @@ final class Rebuild {
 
     /** Whether another member runs, and knows that the damaged one has been running. */
     private boolean isKnownToOthers() {
-        var others = config.cluster().members().stream()
-                .map(InitialMember::peerUrl)
-                .filter(url -> !config.peer().advertise().contains(url))
-                .toList();
-        return peers.survey(others).values().stream()
+        return peers.survey(Placement.others(config)).values().stream()
                 .flatMap(answer -> answer.getMembersList().stream())
                 .anyMatch(member -> member.getId() == damaged && member.getStarted());
     }
@@ -108,13 +87,13 @@ final class Rebuild {
      */
     ClusterIdentity newIdentity() {
         requireNobodyRuns();
-        var aside = prepareToMove();
+        var data = FormerData.prepare(config, FormerData.Kind.DAMAGED);
         var newcomer = NewcomerQuestion.of(config, claim).inThePlaceOf(damaged);
         var answer = newcomer.ask(peers::replace);
         return switch (answer.getOutcome()) {
             case ENLISTED -> {
                 var identity = newcomer.identity(answer);
-                moveAside(aside);
+                data.moveAside();
                 file.write(new MemberFile.Content(identity, MemberFile.Progress.ENLISTED));
                 claim.delete();
                 LOG.info("rebuilding this server from its peers as a new member member={}", identity.hexMemberId());
@@ -141,70 +120,12 @@ final class Rebuild {
         };
     }
 
-    /**
-     * Checks that no server uses this data, which it would lose, or runs as this member elsewhere, which would exclude
-     * it from the cluster.
-     */
+    /** Checks that no server runs as this member elsewhere, because the rebuild would exclude it from the cluster. */
     private void requireNobodyRuns() {
         if (!peers.survey(config.peer().advertise()).isEmpty()) {
             throw new StartRefusedException(
                     "another server is running at " + config.ownEntry().peerUrl()
                             + ", the peer URL of this one; stop it before rebuilding this member");
         }
-        if (!Files.isDirectory(Enrolment.raftDirectory(config))) {
-            return;
-        }
-        try {
-            NioDisk.open(Enrolment.raftDirectory(config)).lock().close();
-        } catch (RuntimeException inUse) {
-            throw inUse;
-        } catch (Exception e) {
-            throw new StartRefusedException(
-                    "data directory " + config.dataDir() + " cannot be locked: " + e.getMessage(), e);
-        }
-    }
-
-    /** Checks that files can be moved to the new directory, before the cluster is asked to replace the member. */
-    private Path prepareToMove() {
-        var aside = config.dataDir().resolve(DAMAGED + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
-        try {
-            Files.createDirectories(aside);
-            var probe = Files.createFile(config.dataDir().resolve(DAMAGED + "probe"));
-            var moved = aside.resolve(probe.getFileName());
-            Files.move(probe, moved, StandardCopyOption.ATOMIC_MOVE);
-            Files.delete(moved);
-            // Each refused start would otherwise leave an empty directory.
-            Files.delete(aside);
-            return aside;
-        } catch (IOException e) {
-            throw new StartRefusedException(
-                    "damaged data cannot be moved to " + aside + ": " + FileTrouble.reason(e)
-                            + ". Fix that and start again; the cluster has not replaced the member yet",
-                    e);
-        }
-    }
-
-    private void moveAside(Path aside) {
-        try {
-            Files.createDirectories(aside);
-            var member = config.dataDir().resolve("member");
-            if (Files.exists(member)) {
-                // A copy, because until the file is replaced it must say that this server has lost its data.
-                Files.copy(member, aside.resolve("member"));
-            }
-            for (var name : DATA) {
-                var data = config.dataDir().resolve(name);
-                if (Files.exists(data)) {
-                    Files.move(data, aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-                }
-            }
-        } catch (IOException e) {
-            throw new StartRefusedException(
-                    "damaged data cannot be moved to " + aside + ": " + FileTrouble.reason(e)
-                            + ". The cluster has already replaced this member; fix that and start"
-                            + " again with the same flags",
-                    e);
-        }
-        LOG.info("damaged data moved aside to={}", aside);
     }
 }

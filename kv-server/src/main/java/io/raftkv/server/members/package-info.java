@@ -4,6 +4,8 @@
  * <ul>
  *   <li>{@link io.raftkv.server.members.Enrolment} finds out which member a server is before it takes part: it reads the
  *       identity from the data directory, computes it for a new cluster, or asks the members of an existing one.
+ *       With the flags that are set to {@code auto}, {@code Placement} decides between these, and the members check its
+ *       requests in {@link io.raftkv.server.members.Admission}.
  *   <li>{@link io.raftkv.server.members.MemberDirectory} combines the Raft configuration (ids, peer URLs, votes) with the
  *       attributes that members have announced (names, client URLs), and {@link io.raftkv.server.members.MemberChanges}
  *       changes the configuration.

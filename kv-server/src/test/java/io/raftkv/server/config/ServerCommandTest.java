@@ -167,6 +167,20 @@ class ServerCommandTest {
     }
 
     @Test
+    void automaticRebuildingKeepsTheStateOfTheCluster() {
+        var config = parse(Map.of(), "--initial-cluster-state=auto", "--rebuild-from-peers=auto", "--rebuild-delay=5s");
+
+        assertThat(config.cluster().start())
+                .isEqualTo(new ServerConfig.Start.RebuildingIfLost(ServerConfig.Start.AUTO, Duration.ofSeconds(5)));
+    }
+
+    @Test
+    void theSameMemberTwiceIsOneMember() {
+        assertThat(InitialMember.parseList("a=http://h:1,b=http://h:2,a=http://h:1"))
+                .isEqualTo(InitialMember.parseList("a=http://h:1,b=http://h:2"));
+    }
+
+    @Test
     void rebuildingBeatsTheStateOfTheCluster() {
         assertThat(parse(Map.of(), "--rebuild-from-peers=f00d", "--initial-cluster-state=existing")
                         .cluster()
@@ -298,7 +312,7 @@ class ServerCommandTest {
             --initial-cluster=http://localhost:2380            | --initial-cluster 'http://localhost:2380': expected name=http://host:port
             --initial-cluster=a=http://h:1,a=http://h:2        | --initial-cluster contains the name a twice: each member needs its own name and has one peer URL
             --initial-cluster=a=http://h:1,b=http://h:1        | --initial-cluster has http://h:1 for both a and b: each member needs its own peer URL
-            --initial-cluster-state=old                        | --initial-cluster-state 'old': expected 'new' or 'existing'
+            --initial-cluster-state=old                        | --initial-cluster-state 'old': expected 'new', 'existing' or 'auto'
             --max-learners=0                                   | --max-learners 0: must be at least 1
             --snapshot-count=0                                 | --snapshot-count 0: must be at least 1
             --snapshot-catchup-entries=-1                      | --snapshot-catchup-entries -1: must not be negative

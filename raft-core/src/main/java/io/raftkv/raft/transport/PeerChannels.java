@@ -1,7 +1,16 @@
 package io.raftkv.raft.transport;
 
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.raftkv.raft.transport.proto.RaftTransportGrpc;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +50,31 @@ public final class PeerChannels {
      */
     public static ManagedChannel open(InetSocketAddress address, PeerSecurity security) {
         return new PeerChannels(security).open(address);
+    }
+
+    /**
+     * Offers a service on a peer port before there is a transport. Streams of peers are refused as if this server were
+     * down. The caller must shut the result down before it starts the transport.
+     *
+     * @throws ListenException if this server cannot listen on the address
+     */
+    public Server listen(InetSocketAddress address, BindableService service) {
+        var noTransport = ServerServiceDefinition.builder(RaftTransportGrpc.SERVICE_NAME)
+                .addMethod(SendMethod.RECEIVER, (call, headers) -> {
+                    call.close(
+                            Status.UNAVAILABLE.withDescription("the server there is not a member yet"), new Metadata());
+                    return new ServerCall.Listener<>() {};
+                })
+                .build();
+        var builder = NettyServerBuilder.forAddress(address).addService(service).addService(noTransport);
+        if (tls != null) {
+            builder.sslContext(tls.server());
+        }
+        try {
+            return builder.build().start();
+        } catch (IOException e) {
+            throw new ListenException(address, e);
+        }
     }
 
     /** Sets up TLS or plain text, without a proxy. */

@@ -1,0 +1,150 @@
+package io.raftkv.server.members;
+
+import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.Url;
+import io.raftkv.server.proto.DismissRequest;
+import io.raftkv.server.proto.NewcomerRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the members at the request of other servers, without an operator. A new server must have the cluster's token
+ * and a name that fits, and this member must reach it at its peer URL. With TLS, that also proves that the server has a
+ * certificate for this URL.
+ *
+ * <p>Safe for use by any thread; nothing blocks. The futures fail like those of {@link MemberChanges}, or with a {@link
+ * RefusedException}.
+ */
+public final class Admission {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+    /** Each check of a peer URL takes a thread and a connection. */
+    private static final int MAX_CHECKS = 8;
+
+    /** A request was refused. The message is for the operator of the server that sent it. */
+    public static final class RefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private RefusedException(String reason) {
+            super(reason);
+        }
+    }
+
+    private final ServerConfig config;
+    private final ClusterIdentity identity;
+    private final Enlistment enlistment;
+    private final PeerClient peers;
+    private final BooleanSupplier requiresUsers;
+    private final Semaphore checks = new Semaphore(MAX_CHECKS);
+
+    /**
+     * The admission by one member.
+     *
+     * @param requiresUsers whether clients need the role {@code root} to change the members
+     */
+    public Admission(
+            ServerConfig config,
+            ClusterIdentity identity,
+            Enlistment enlistment,
+            PeerClient peers,
+            BooleanSupplier requiresUsers) {
+        this.config = config;
+        this.identity = identity;
+        this.enlistment = enlistment;
+        this.peers = peers;
+        this.requiresUsers = requiresUsers;
+    }
+
+    /** Tells a new server which member it is, after adding or replacing that member if the server asks for it. */
+    public CompletableFuture<Enlistment.Answer> admit(NewcomerRequest newcomer) {
+        return CompletableFuture.runAsync(
+                        () -> check(newcomer),
+                        task -> Thread.ofVirtual().name("admission").start(task))
+                .thenCompose(checked -> enlistment.directory().latest())
+                .thenCompose(roster -> enlist(newcomer, roster));
+    }
+
+    /** Removes a member. */
+    public CompletableFuture<Roster> dismiss(DismissRequest request) {
+        return CompletableFuture.completedFuture(request).thenCompose(unchecked -> {
+            requireTrust();
+            if (request.getClusterId() != identity.clusterId()) {
+                throw new RefusedException("this server is " + identity);
+            }
+            LOG.info("removing a member at the request of a peer member={}", Long.toHexString(request.getMemberId()));
+            return enlistment.changes().remove(request.getMemberId());
+        });
+    }
+
+    private void check(NewcomerRequest newcomer) {
+        var token = identity.token().isEmpty() ? config.cluster().token() : identity.token();
+        if (!newcomer.getToken().equals(token)) {
+            throw new RefusedException("this cluster has another --initial-cluster-token");
+        }
+        var urls = PeerUrls.canonical(newcomer.getPeerUrlsList());
+        if (urls.size() > 1) {
+            throw new MemberException(MemberError.INVALID_URLS);
+        }
+        if (newcomer.getAdds() || newcomer.getReplacedId() != 0) {
+            requireTrust();
+        }
+        if (!checks.tryAcquire()) {
+            throw new RefusedException("too many servers ask to be admitted at the same time");
+        }
+        try {
+            if (peers.candidate(Url.parse("peer URL", urls.getFirst())).getId() != Candidate.idOf(newcomer)) {
+                throw new RefusedException("the peer URL " + urls.getFirst() + " leads to another server");
+            }
+        } catch (PeerClient.NoAnswerException silent) {
+            throw new RefusedException("the new server does not answer at its peer URL " + urls.getFirst() + " ("
+                    + silent.getMessage() + "); check its address and its certificate");
+        } finally {
+            checks.release();
+        }
+    }
+
+    /** The peer port must not become a way around the rights of users, unless the operator has asked for it. */
+    private void requireTrust() {
+        boolean knowsPeers = config.peerSecurity() instanceof PeerSecurity.Tls tls
+                && tls.clientAuth() == PeerSecurity.ClientAuth.REQUIRED;
+        if (requiresUsers.getAsBoolean() && !knowsPeers && !config.cluster().isAutomatic()) {
+            throw new RefusedException(
+                    "this cluster requires users, so only root can change its members (kvctl member),"
+                            + " unless they run with --peer-client-cert-auth or --initial-cluster-state=auto");
+        }
+    }
+
+    private CompletableFuture<Enlistment.Answer> enlist(NewcomerRequest newcomer, Roster roster) {
+        var urls = PeerUrls.canonical(newcomer.getPeerUrlsList());
+        requireFittingName(newcomer.getName(), urls, roster);
+        if (roster.findByPeerUrl(urls) == null && newcomer.getAdds()) {
+            LOG.info("adding a member at the request of its server peerUrls={}", urls);
+            return enlistment.changes().add(urls, Member.Role.JOINING).thenCompose(added -> enlistment.join(newcomer));
+        }
+        if (newcomer.getReplacedId() == 0) {
+            return enlistment.join(newcomer);
+        }
+        LOG.info(
+                "replacing a member at the request of its server, which has lost its data member={}",
+                Long.toHexString(newcomer.getReplacedId()));
+        return enlistment.replace(newcomer, newcomer.getReplacedId());
+    }
+
+    private static void requireFittingName(String name, List<String> urls, Roster roster) {
+        for (var member : roster.members()) {
+            boolean isThere = member.peerUrls().containsAll(urls);
+            if (!member.name().isEmpty() && member.name().equals(name) != isThere) {
+                throw new RefusedException("member " + member.hexId() + " has the name " + member.name()
+                        + " and the peer URL " + PeerUrls.join(member.peerUrls())
+                        + "; give this server both or neither, or change that member (kvctl member update, kvctl"
+                        + " member remove)");
+            }
+        }
+    }
+}
