@@ -4,6 +4,7 @@ import io.raftkv.client.ctl.BadUsage;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.diagnose.DiagnoseCommand;
+import io.raftkv.server.kubernetes.StatefulSetCommand;
 import io.raftkv.server.observe.Version;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -16,10 +17,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The {@code kvutl} command line, which works on files and needs no server, like {@code etcdutl}. */
+/** The {@code kvutl} command line, which works on files like {@code etcdutl}, and has what a pod needs besides the server. */
 @Command(
         name = "kvutl",
-        description = "Works on the files of servers that are not running.",
+        description = "Works on the files of servers that are not running, and shrinks a cluster in Kubernetes.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         scope = ScopeType.INHERIT,
@@ -51,6 +52,7 @@ public final class Kvutl implements Runnable {
         return new CommandLine(new Kvutl())
                 .addSubcommand(new SnapshotCommand(out))
                 .addSubcommand(new DiagnoseCommand(out))
+                .addSubcommand(new StatefulSetCommand())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)

@@ -80,6 +80,26 @@ final class SnapshotCommand implements Runnable {
         return 0;
     }
 
+    @Command(description = "Deletes all but the newest snapshots in a directory. Their names end with .db.")
+    int prune(
+            @Parameters(paramLabel = "DIR", description = "The directory.") Path directory,
+            @Option(names = "--keep", required = true, paramLabel = "N", description = "How many snapshots to keep.")
+                    int keep,
+            @Option(
+                            names = "--prefix",
+                            defaultValue = "",
+                            paramLabel = "TEXT",
+                            description = "Ignore files whose names do not begin with this.")
+                    String prefix)
+            throws BackupException {
+        if (keep < 1) {
+            throw new StartRefusedException("--keep " + keep + ": must be at least 1");
+        }
+        out.println("Old snapshots deleted: "
+                + new OldSnapshots(directory, prefix).prune(keep).size());
+        return 0;
+    }
+
     @Command(
             description = "Writes the data directory of one member of a new cluster. Repeat this for each member, with"
                     + " the same snapshot and the same values except for --name, --initial-advertise-peer-urls and"

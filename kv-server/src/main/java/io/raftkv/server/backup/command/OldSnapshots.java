@@ -1,0 +1,48 @@
+package io.raftkv.server.backup.command;
+
+import io.raftkv.raft.storage.FileTrouble;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** The snapshots in a directory whose names begin with a prefix and end with {@code .db}. */
+record OldSnapshots(Path directory, String prefix) {
+
+    private record Snapshot(Path file, long written) {}
+
+    /**
+     * Deletes all but the newest ones.
+     *
+     * @return the deleted files
+     */
+    List<Path> prune(int keep) throws BackupException {
+        try (var files = Files.list(directory)) {
+            var snapshots = new ArrayList<Snapshot>();
+            for (var file : files.filter(this::isSnapshot).toList()) {
+                snapshots.add(new Snapshot(file, Files.getLastModifiedTime(file).toMillis()));
+            }
+            var old = snapshots.stream()
+                    .sorted(Comparator.comparingLong(Snapshot::written)
+                            .thenComparing(Snapshot::file)
+                            .reversed())
+                    .skip(keep)
+                    .map(Snapshot::file)
+                    .toList();
+            for (var file : old) {
+                Files.delete(file);
+            }
+            return old;
+        } catch (IOException e) {
+            throw new BackupException("cannot delete old snapshots in " + directory + ": " + FileTrouble.reason(e), e);
+        }
+    }
+
+    private boolean isSnapshot(Path file) {
+        var name = file.getFileName().toString();
+        return name.startsWith(prefix) && name.endsWith(".db") && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+    }
+}

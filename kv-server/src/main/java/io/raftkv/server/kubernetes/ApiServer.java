@@ -1,0 +1,105 @@
+package io.raftkv.server.kubernetes;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.util.Map;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.YAMLException;
+
+/**
+ * The API server of the Kubernetes cluster in which this process runs.
+ *
+ * @param environment the variables of this container
+ * @param account the directory with the files of the pod's service account
+ */
+record ApiServer(Map<String, String> environment, Path account) {
+
+    private static final int PATIENCE_MILLIS = 3_000;
+
+    /** The API server as Kubernetes announces it to every container. */
+    static ApiServer ofThisPod() {
+        return new ApiServer(System.getenv(), Path.of("/var/run/secrets/kubernetes.io/serviceaccount"));
+    }
+
+    /**
+     * How many pods a StatefulSet in this pod's namespace should have; 0 if it was deleted.
+     *
+     * @throws IOException if the API server does not tell
+     */
+    int replicas(String statefulSet) throws IOException {
+        var namespace = Files.readString(account.resolve("namespace")).strip();
+        var connection = open("/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + statefulSet + "/scale");
+        try {
+            int status = connection.getResponseCode();
+            if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+                return 0;
+            }
+            if (status != HttpURLConnection.HTTP_OK) {
+                throw new IOException("status " + status + "; the pod's service account must be allowed to get "
+                        + "statefulsets/scale");
+            }
+            Object scale = new Yaml(new SafeConstructor(new LoaderOptions())).load(connection.getInputStream());
+            // The API server omits a number that is 0.
+            return scale instanceof Map<?, ?> fields
+                            && fields.get("spec") instanceof Map<?, ?> spec
+                            && spec.get("replicas") instanceof Integer replicas
+                    ? Math.max(replicas, 0)
+                    : 0;
+        } catch (YAMLException malformed) {
+            throw new IOException("its answer is not JSON", malformed);
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    private HttpsURLConnection open(String path) throws IOException {
+        var host = environment.get("KUBERNETES_SERVICE_HOST");
+        if (host == null) {
+            throw new IOException("KUBERNETES_SERVICE_HOST is not set; run this command in a pod");
+        }
+        try {
+            int port = Integer.parseInt(environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
+            var url = new URI("https", null, host, port, path, null, null).toURL();
+            var connection = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);
+            connection.setSSLSocketFactory(trustingTheCluster().getSocketFactory());
+            connection.setConnectTimeout(PATIENCE_MILLIS);
+            connection.setReadTimeout(PATIENCE_MILLIS);
+            connection.setInstanceFollowRedirects(false);
+            connection.setRequestProperty("Accept", "application/json");
+            connection.setRequestProperty(
+                    "Authorization",
+                    "Bearer " + Files.readString(account.resolve("token")).strip());
+            return connection;
+        } catch (GeneralSecurityException | URISyntaxException | NumberFormatException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private SSLContext trustingTheCluster() throws IOException, GeneralSecurityException {
+        var authorities = KeyStore.getInstance("jks");
+        authorities.load(null, null);
+        try (var file = Files.newInputStream(account.resolve("ca.crt"))) {
+            for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
+                authorities.setCertificateEntry("authority-" + authorities.size(), certificate);
+            }
+        }
+        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(authorities);
+        var context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+}

@@ -1,0 +1,26 @@
+package io.raftkv.server.backup.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OldSnapshotsTest {
+
+    @Test
+    void onlyTheOldestSnapshotsWithThePrefixAreDeleted(@TempDir Path directory) throws IOException, BackupException {
+        var oldestFirst = List.of("other-1.db", "kv-notes.txt", "kv-c.db", "kv-a.db", "kv-b.db");
+        for (var name : oldestFirst) {
+            Files.setLastModifiedTime(
+                    Files.createFile(directory.resolve(name)), FileTime.fromMillis(1000L * oldestFirst.indexOf(name)));
+        }
+
+        assertThat(new OldSnapshots(directory, "kv-").prune(2)).containsExactly(directory.resolve("kv-c.db"));
+        assertThat(directory.toFile().list()).hasSize(4).doesNotContain("kv-c.db");
+    }
+}
