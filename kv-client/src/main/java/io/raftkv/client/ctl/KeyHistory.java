@@ -18,8 +18,11 @@ import java.util.function.Consumer;
 
 /** Reads the stored versions and deletions of one key. It uses a watch, because reads do not show deletions. */
 final class KeyHistory {
-    /** etcd ignores a request for progress while the watch is still reading history, so the request is repeated. */
-    private static final long ASK_AGAIN_MILLIS = 200;
+    /**
+     * How long the watch must be quiet before each request for its progress. While a watch still reads history, current
+     * versions of etcd ignore this request, and older ones such as 3.4.23 answer it too early.
+     */
+    private static final long QUIET_MILLIS = 500;
 
     private final KvClient client;
     private final ByteString key;
@@ -70,7 +73,7 @@ final class KeyHistory {
     private void follow(long first, long last, boolean exists) throws InterruptedException {
         try (var watcher = client.watch(Watch.of(key).from(first))) {
             var next = watcher.nextAsync();
-            var progress = exists ? new CompletableFuture<Long>() : watcher.progressAsync();
+            var progress = new CompletableFuture<Long>();
             while (delivered < last) {
                 boolean hasAnswer = await(CompletableFuture.anyOf(next, progress));
                 // Read first, because the events before a report arrive before it.
@@ -81,11 +84,12 @@ final class KeyHistory {
                     next = watcher.nextAsync();
                 } else if (reported >= last) {
                     return;
+                } else if (hasAnswer) {
+                    // The report is from a member that lags.
+                    progress = new CompletableFuture<>();
                 } else {
-                    if (!hasAnswer) {
-                        // Fails if the cluster is gone; the watch would wait for it without a limit.
-                        client.get(Get.of(key).content(Get.Content.COUNT));
-                    }
+                    // Fails if the cluster is gone; the watch would wait for it without a limit.
+                    client.get(Get.of(key).content(Get.Content.COUNT));
                     progress = exists ? progress : watcher.progressAsync();
                 }
             }
@@ -106,7 +110,7 @@ final class KeyHistory {
     /** Whether the future completes soon. Throws its failure. */
     private static boolean await(CompletableFuture<?> future) throws InterruptedException {
         try {
-            future.get(ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+            future.get(QUIET_MILLIS, TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;

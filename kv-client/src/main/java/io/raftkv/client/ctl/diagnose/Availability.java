@@ -153,9 +153,9 @@ record Availability(Facts facts, Consumer<Finding> findings) {
                     Problem.MEMBER_DOWN,
                     name + " is down: " + reason,
                     isRaftKv()
-                            ? "start it; " + READ_LOG + ". If its data is lost, start it with --rebuild-from-peers="
-                                    + id
-                            : "start it; its log shows why it does not run");
+                            ? "start or restart it; " + READ_LOG
+                                    + ". If its data is lost, start it with --rebuild-from-peers=" + id
+                            : "start or restart it; its log shows why it does not run");
         }
     }
 
