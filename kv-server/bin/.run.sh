@@ -25,6 +25,9 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #   LoopOptsCount to InlineSmallCode
 #                          spare the optimizing compiler 40 % of its work, with which it competes with the first clients. Its
 #                          code is as fast, because a server has few loops
+#   Tier2...NotifyFreqLog  keep the optimizing compiler away from a method until it has run 131,072 times: a few seconds under
+#                          full load, and many minutes at a hundred writes a second, where compiling costs more than it saves.
+#                          They help only if the archive below was made with them, so RAFTKV_JAVA_OPTS cannot compare them
 #   Xlog                   sends the JVM's warnings to the log, except those about its class archive
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 # RocksDB would start a shell to find this out.
@@ -36,7 +39,7 @@ jvm_flags=(
   -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:MaxDirectMemorySize=256m -XX:ReservedCodeCacheSize=64m
   -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled "-Draftkv.native-dir=${cache:+$cache/native}"
   -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200
-  -XX:TrimNativeHeapInterval=10000
+  -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000
   -Draftkv.practice-reads=800
   -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr'
   --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow
