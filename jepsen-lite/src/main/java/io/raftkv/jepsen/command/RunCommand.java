@@ -1,13 +1,10 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.history.TextFile;
-import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.node.NodeDraw;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessWorld;
-import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
@@ -22,10 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -88,75 +82,11 @@ final class RunCommand implements Callable<Integer> {
     private String world = SIMULATION;
 
     @Option(
-            names = {"--workload", "-w"},
-            defaultValue = "register",
-            paramLabel = "NAME",
-            description = "operations of the clients; see list (default: ${DEFAULT-VALUE})")
-    private String workload = "";
-
-    @Option(names = "--nemesis", paramLabel = "NAME[+NAME...]", description = "faults; see list (default: none)")
-    private @Nullable String nemesis;
-
-    @Option(
-            names = "--schedule",
-            paramLabel = "FILE",
-            description = "file with the faults, in place of the random ones of --nemesis")
-    private @Nullable Path schedule;
-
-    @Option(
-            names = {"--nodes", "--node-count"},
-            defaultValue = "3",
-            paramLabel = "N",
-            description = "number of servers (default: ${DEFAULT-VALUE})")
-    private int nodes;
-
-    @Option(
-            names = {"--clients", "--concurrency"},
-            defaultValue = "5",
-            paramLabel = "N",
-            description =
-                    "number of clients; 2n means two for each server (default: ${DEFAULT-VALUE}; with --node at least 1n)")
-    private String clients = "";
-
-    @Option(
-            names = "--rate",
-            defaultValue = "100",
-            paramLabel = "N",
-            description = "operations per second of all clients together (default: ${DEFAULT-VALUE})")
-    private int rate;
-
-    @Option(
-            names = "--time",
-            defaultValue = "60s",
-            paramLabel = "TIME",
-            description = "how long clients work, such as 60s (default: ${DEFAULT-VALUE}; with --node 20s)")
-    private Duration time = Duration.ZERO;
-
-    @Option(names = "--time-limit", paramLabel = "SECONDS", description = "the same as --time, in seconds")
-    private int timeLimit;
-
-    @Option(
-            names = "--seed",
-            defaultValue = "1",
-            paramLabel = "N",
-            description = "determines all random choices (default: ${DEFAULT-VALUE})")
-    private long seed;
-
-    @Option(
             names = {"--runs", "--test-count"},
             defaultValue = "1",
             paramLabel = "N",
             description = "number of runs, with this seed and the following ones (default: ${DEFAULT-VALUE})")
     private int runs;
-
-    @Option(
-            names = "--conditions",
-            defaultValue = "usual",
-            paramLabel = "WHICH",
-            description =
-                    "usual; or drawn: the seed also determines the limits and timers of the servers, the habits of the"
-                            + " clients and the pace of the faults (default: ${DEFAULT-VALUE})")
-    private String conditions = "";
 
     @Option(
             names = "--within",
@@ -174,6 +104,9 @@ final class RunCommand implements Callable<Integer> {
                     "directory for the page, the history, the faults and run.json of the last run; a search writes"
                             + " them only for a violation")
     private @Nullable Path report;
+
+    @Mixin
+    private final TestFlags flags = new TestFlags();
 
     @Mixin
     private final ProcessFlags processFlags = new ProcessFlags();
@@ -203,10 +136,7 @@ final class RunCommand implements Callable<Integer> {
         if (runs < 1) {
             throw badUsage("--runs is " + runs + ", but must be at least 1: nothing would be tested");
         }
-        if (nemesis != null && schedule != null) {
-            throw badUsage("--nemesis and --schedule exclude each other: faults are either random, as with --nemesis "
-                    + nemesis + ", or those of " + schedule);
-        }
+        flags.requireOneSourceOfFaults();
         NodeProgram program = program();
         if (program != null) {
             return test(program);
@@ -215,9 +145,9 @@ final class RunCommand implements Callable<Integer> {
             return search(within == null ? USUAL_SEARCH : within);
         }
         RunReport files = reportOfRun();
-        TestSpec first = specOf(null);
+        TestSpec first = flags.first(null, processFlags.howManyRun());
         for (int run = 0; run < runs; run++) {
-            TestSpec test = first.seed(seed + run);
+            TestSpec test = first.seed(flags.seed() + run);
             long begin = System.nanoTime();
             TestResult result = runInItsWorld(test);
             double seconds = (System.nanoTime() - begin) / 1e9;
@@ -248,8 +178,8 @@ final class RunCommand implements Callable<Integer> {
                 throw badUsage(flag + (program == null ? ": only with --node" : ": not with --node"));
             }
         }
-        if (program == null && NodeWorkloads.descriptions().containsKey(workload)) {
-            throw badUsage("the workload " + workload + " is for programs; name yours with --node or --bin");
+        if (program == null && NodeWorkloads.descriptions().containsKey(flags.workload())) {
+            throw badUsage("the workload " + flags.workload() + " is for programs; name yours with --node or --bin");
         }
         return program;
     }
@@ -259,32 +189,20 @@ final class RunCommand implements Callable<Integer> {
             throw badUsage("--node needs --workload: one of "
                     + String.join(", ", NodeWorkloads.descriptions().keySet()));
         }
-        if (within != null && (schedule != null || isGiven("--runs") || isGiven("--conditions"))) {
+        if (within != null && (flags.schedule() != null || isGiven("--runs") || isGiven("--conditions"))) {
             throw badUsage("--within draws the faults of each run; omit it, or --schedule, --runs and --conditions");
         }
-        TestSpec first = specOf(program);
+        TestSpec first = flags.first(program, 0);
         try {
-            NodeWorld.check(Plan.of(first, scheduleOf(first)));
+            NodeWorld.check(Plan.of(first, flags.scheduleOf(first)));
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }
-        var test =
-                new ProgramTest(new RunReport(out, err, SavedRun.NODES, schedule, "", report), nodeFlags.printsLogs());
+        var test = new ProgramTest(
+                new RunReport(out, err, SavedRun.NODES, flags.schedule(), "", report), nodeFlags.printsLogs());
         return within == null
-                ? test.run(first, runs, this::scheduleOf)
-                : test.search(new NodeDraw(first, drawnParts()), within);
-    }
-
-    private Set<NodeDraw.Part> drawnParts() {
-        return Stream.of(NodeDraw.Part.values())
-                .filter(part -> !switch (part) {
-                    case FAULTS -> isGiven("--nemesis");
-                    case NODES -> isGiven("--nodes");
-                    case CLIENTS -> isGiven("--clients");
-                    case RATE -> isGiven("--rate");
-                    case LATENCY -> isGiven("--latency") || isGiven("--latency-dist");
-                })
-                .collect(Collectors.toSet());
+                ? test.run(first, runs, flags::scheduleOf)
+                : test.search(new NodeDraw(first, flags.drawnParts()), within);
     }
 
     private boolean isGiven(String flag) {
@@ -300,15 +218,15 @@ final class RunCommand implements Callable<Integer> {
         }
         Draw draw;
         try {
-            draw = new Draw(isGiven("--workload") ? workload : null, nemesis);
+            draw = new Draw(isGiven("--workload") ? flags.workload() : null, flags.nemesis());
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }
-        return new SearchRun(out, err, reportOfRun()).search(draw, seed, time);
+        return new SearchRun(out, err, reportOfRun()).search(draw, flags.seed(), time);
     }
 
     private RunReport reportOfRun() {
-        return new RunReport(out, err, world, schedule, processFlags.text(), report);
+        return new RunReport(out, err, world, flags.schedule(), processFlags.text(), report);
     }
 
     /** Checks that the report can be written, before a run that may take long. */
@@ -325,7 +243,7 @@ final class RunCommand implements Callable<Integer> {
 
     private TestResult runInItsWorld(TestSpec test) {
         if (world.equals(SIMULATION)) {
-            return SimulatedWorld.run(test, scheduleOf(test), Build.CORRECT);
+            return SimulatedWorld.run(test, flags.scheduleOf(test), Build.CORRECT);
         }
         ProcessOptions options;
         try {
@@ -333,50 +251,10 @@ final class RunCommand implements Callable<Integer> {
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }
-        return ProcessWorld.run(test, scheduleOf(test), options, line -> {
+        return ProcessWorld.run(test, flags.scheduleOf(test), options, line -> {
             err.println("seed " + test.seed() + ": " + line);
             err.flush();
         });
-    }
-
-    private TestSpec specOf(@Nullable NodeProgram program) {
-        try {
-            int servers = processFlags.howManyRun() == 0 ? nodes : processFlags.howManyRun();
-            boolean isUsual = program == null;
-            return new TestSpec(
-                    workload,
-                    nemesis == null ? "none" : nemesis.replace(',', '+'),
-                    servers,
-                    Math.max(Quantities.clients(clients, servers), isUsual || isGiven("--clients") ? 0 : servers),
-                    rate,
-                    isGiven("--time-limit")
-                            ? Duration.ofSeconds(timeLimit)
-                            : isUsual || isGiven("--time") ? time : ProgramTest.USUAL_TIME,
-                    seed,
-                    Conditions.parse(conditions),
-                    program);
-        } catch (IllegalArgumentException wrong) {
-            throw badUsage(wrong.getMessage());
-        }
-    }
-
-    private Schedule scheduleOf(TestSpec test) {
-        if (schedule == null) {
-            return test.schedule();
-        }
-        try {
-            var faults = Schedule.parse(TextFile.read(schedule));
-            if (faults.steps().isEmpty()) {
-                throw new IllegalArgumentException(
-                        "the schedule has no steps, so no fault would be injected; omit the flag if that is intended");
-            }
-            faults.requireToFit(test.nodes(), test.clients(), test.time());
-            return faults;
-        } catch (IllegalArgumentException wrong) {
-            throw badUsage("--schedule " + schedule + ": " + wrong.getMessage());
-        } catch (IOException unreadable) {
-            throw badUsage("--schedule " + SavedRuns.reason(schedule, unreadable));
-        }
     }
 
     private ParameterException badUsage(@Nullable String message) {
