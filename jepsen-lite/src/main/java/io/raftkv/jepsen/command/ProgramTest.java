@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -57,8 +58,10 @@ record ProgramTest(RunReport report, boolean printsLogs) {
     int search(NodeDraw draw, Duration within) throws IOException, InterruptedException {
         var world = NodeWorld.of(line -> {});
         var violations = new ConcurrentHashMap<Long, NodeResult>();
+        long end = System.nanoTime() + within.toNanos();
+        BooleanSupplier isOver = () -> !violations.isEmpty() || System.nanoTime() - end > 0;
         LongFunction<TestResult> test = seed -> {
-            NodeResult done = world.run(Plan.of(draw.test(seed)));
+            NodeResult done = world.run(Plan.of(draw.test(seed)), isOver);
             printLogs(done);
             if (done.result().isViolated()) {
                 violations.put(seed, done);

@@ -14,12 +14,16 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The list of all faults, each as a {@link Nemesis}. */
 public final class Nemeses {
 
     /** The name of a nemesis that chooses among the kinds of partitions. It is not in the list. */
     public static final String ANY_PARTITION = "partition";
+
+    /** The name of a nemesis that cuts off one leader after the other. It is made for programs, and is not in the list. */
+    public static final String FLAPPING_PRIMARIES = FlappingPrimaries.NAME;
 
     private static final Fault HEAL_NETWORK = new Fault.HealNetwork();
     private static final long MILLION = 1_000_000;
@@ -197,7 +201,7 @@ public final class Nemeses {
         if (name.equals(ANY_PARTITION)) {
             return new Strikes(name, "a partition of any kind", Nemeses::anyPartition);
         }
-        return ALL.stream()
+        return Stream.concat(ALL.stream(), Stream.of(new FlappingPrimaries()))
                 .filter(nemesis -> nemesis.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no nemesis '" + name + "', only none, "

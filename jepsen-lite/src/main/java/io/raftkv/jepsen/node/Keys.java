@@ -11,6 +11,7 @@ import java.util.TreeSet;
 final class Keys {
 
     private static final int LOOK_BACK = 20;
+    private static final int READ_AT_THE_END = 60;
     private static final int READS_PER_LOOK_BACK = 4;
 
     private final int count;
@@ -38,6 +39,6 @@ final class Keys {
 
     /** The keys that were written last. */
     List<Long> latest() {
-        return written.reversed().stream().limit((long) count + LOOK_BACK).toList();
+        return written.reversed().stream().limit((long) count + READ_AT_THE_END).toList();
     }
 }

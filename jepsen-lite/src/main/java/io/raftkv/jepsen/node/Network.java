@@ -26,6 +26,9 @@ final class Network {
     /** The least time that a message takes, so that an endless exchange still lets time pass. */
     private static final long HOP_NANOS = 200_000;
 
+    /** The copy of a message is up to 1.6 s later, like a retransmission, and so may arrive in another state. */
+    private static final int COPY_DOUBLINGS = 14;
+
     /** More than this, on their way at once, are a flood. */
     static final int MAX_MESSAGES = 200_000;
 
@@ -134,6 +137,9 @@ final class Network {
             for (LinkConditions bad : conditions) {
                 delay +=
                         random.nextLong(bad.minDelay().toNanos(), bad.maxDelay().toNanos() + 1);
+            }
+            if (copy > 0) {
+                delay += HOP_NANOS << random.nextInt(COPY_DOUBLINGS);
             }
             carry(from, message, delay, () -> {
                 String loss = faults.isCut(link) ? "the link is cut" : isLost ? "lost" : "";

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * are slow enough for two elections to overlap.
  *
  * @param usual has the program, and all values that are not drawn
- * @param drawn what is drawn, besides the pace of the faults
+ * @param drawn what is drawn, besides the pace of the faults and how long a key is in use
  */
 public record NodeDraw(TestSpec usual, Set<Part> drawn) {
 
@@ -38,6 +38,8 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
     }
 
     private static final int MOST_FAULTS = 3;
+    private static final int MANY_KEYS = 50;
+    private static final int MOST_WRITES_PER_KEY = 100;
     private static final List<Integer> LATENCY_MILLIS = List.of(0, 2, 10, 20, 40);
 
     /** The test of a seed. */
@@ -48,12 +50,18 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
         var latency = new Latency(
                 Duration.ofMillis(LATENCY_MILLIS.get(random.nextInt(LATENCY_MILLIS.size()))),
                 random.nextBoolean() ? Latency.Distribution.UNIFORM : Latency.Distribution.EXPONENTIAL);
+        int rate = choose(Part.RATE, 10 << random.nextInt(5), usual.rate());
+        // With many keys few values are overwritten, so a write that was lost is still missed at the end.
+        if (random.nextInt(3) > 0 && program.maxWritesPerKey() == 0) {
+            long operations = rate * usual.time().toSeconds();
+            program = program.maxWritesPerKey(Math.clamp(operations / MANY_KEYS, 1, MOST_WRITES_PER_KEY));
+        }
         return new TestSpec(
                 usual.workload(),
                 choose(Part.FAULTS, faults(random, nodes, program), usual.nemesis()),
                 nodes,
                 choose(Part.CLIENTS, nodes * random.nextInt(1, 5), usual.clients()),
-                choose(Part.RATE, 10 << random.nextInt(5), usual.rate()),
+                rate,
                 usual.time(),
                 seed,
                 Conditions.DRAWN,
@@ -65,15 +73,14 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
     }
 
     private static String faults(RandomGenerator random, int nodes, NodeProgram program) {
-        var names = new ArrayList<>(nodes > 1 ? NodeFaults.OF_NETWORK : List.of("pause"));
+        var groups = new ArrayList<>(nodes > 1 ? NodeFaults.OF_NETWORK : List.of(List.of("pause")));
         if (!program.isInMemory()) {
-            names.addAll(NodeFaults.OF_KILLS);
-            names.addAll(NodeFaults.OF_KILLS);
+            groups.add(NodeFaults.OF_KILLS);
         }
-        Collections.shuffle(names, random);
-        return names.stream()
-                .distinct()
+        Collections.shuffle(groups, random);
+        return groups.stream()
                 .limit(random.nextInt(1, MOST_FAULTS + 1))
+                .map(group -> group.get(random.nextInt(group.size())))
                 .collect(Collectors.joining("+"));
     }
 }

@@ -1,11 +1,13 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
+import io.raftkv.raft.sim.PartitionKind;
 import io.raftkv.raft.sim.Target;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,7 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * The faults that are in force. Each lasts until its own nemesis heals it.
@@ -27,21 +31,12 @@ import java.util.function.Consumer;
  */
 final class NodeFaults implements Cluster {
 
-    /** The nemeses that a search draws from. */
-    static final List<String> OF_NETWORK = List.of(
-            "partition-one",
-            "partition-half",
-            "majorities-ring",
-            "bridge",
-            "one-way",
-            "primaries",
-            "flapping",
-            "slow-link",
-            "late-messages",
-            "lossy-link",
-            "reorder",
-            "duplicate",
-            "pause");
+    /** The nemeses that leave a node its memory, grouped by what they do to it. */
+    static final List<List<String>> OF_NETWORK = List.of(
+            List.of("partition-one", "partition-half", "majorities-ring", "bridge", "one-way", "primaries", "flapping"),
+            List.of(Nemeses.FLAPPING_PRIMARIES),
+            List.of("slow-link", "late-messages", "reorder", "lossy-link", "pause"),
+            List.of("duplicate"));
 
     static final List<String> OF_KILLS = List.of("kill", "restart", "rolling-restart", "kill-all");
 
@@ -49,17 +44,24 @@ final class NodeFaults implements Cluster {
     private static final int LATELY = 16;
 
     /** Links that are cut; if {@code everyNanos} is positive, only every other period of that length. */
-    private record Cut(Set<Link> links, long since, long everyNanos) {}
+    private record Cut(Set<Link> links, long since, long everyNanos) {
+        boolean cuts(Link link, long now) {
+            return links.contains(link) && (everyNanos == 0 || (now - since) / everyNanos % 2 == 0);
+        }
+    }
 
     private final Agenda agenda;
     private final List<Node> nodes;
     private final Consumer<MessageRow> picture;
     private final Map<String, Cut> cuts = new LinkedHashMap<>();
     private final Map<String, List<Fault>> badLinks = new LinkedHashMap<>();
+    private final Map<String, Chase> chases = new LinkedHashMap<>();
+    private final RandomGenerator random;
     private final Deque<Long> senders = new ArrayDeque<>();
     private final Set<String> struck = new HashSet<>();
 
-    NodeFaults(Agenda agenda, List<Node> nodes, Consumer<MessageRow> picture) {
+    NodeFaults(Agenda agenda, List<Node> nodes, long seed, Consumer<MessageRow> picture) {
+        this.random = new SplittableRandom(~seed);
         this.agenda = agenda;
         this.nodes = nodes;
         this.picture = picture;
@@ -98,6 +100,12 @@ final class NodeFaults implements Cluster {
         if (senders.size() > LATELY * nodes.size()) {
             senders.removeFirst();
         }
+        chases.forEach((nemesis, chase) -> {
+            if (chase.strikes(from.id(), agenda.now())) {
+                note(from.id(), from.name() + " is cut off", MessageRow.Change.NONE);
+                struck.add(nemesis);
+            }
+        });
     }
 
     /** Carries out a step whose fault {@linkplain #isPossible is possible}. */
@@ -112,10 +120,16 @@ final class NodeFaults implements Cluster {
                 select(target).forEach(Node::resume);
             }
             case Fault.Partition(var kind, var order) -> cut(nemesis, kind.cut(this, order), 0);
+            case Fault.Flapping(var every, var kind, var order)
+            when kind == PartitionKind.PRIMARIES && order.equals(List.of(Target.Group.LEADERS)) -> {
+                note(0, nemesis + " begins", MessageRow.Change.NONE);
+                chases.put(nemesis, new Chase(random, nodes.size(), every.toNanos()));
+            }
             case Fault.Flapping(var every, var kind, var order) -> cut(nemesis, kind.cut(this, order), every.toNanos());
             case Fault.HealNetwork() -> {
                 note(0, nemesis + " ends", MessageRow.Change.NONE);
                 cuts.remove(nemesis);
+                chases.remove(nemesis);
                 badLinks.remove(nemesis);
             }
             default -> {
@@ -165,6 +179,7 @@ final class NodeFaults implements Cluster {
     void healAll() {
         note(0, "all faults are healed", MessageRow.Change.NONE);
         cuts.clear();
+        chases.clear();
         badLinks.clear();
         nodes.forEach(Node::resume);
         restart(nodes);
@@ -175,9 +190,9 @@ final class NodeFaults implements Cluster {
     }
 
     boolean isCut(Link link) {
-        return cuts.values().stream()
-                .anyMatch(cut -> cut.links().contains(link)
-                        && (cut.everyNanos() == 0 || (agenda.now() - cut.since()) / cut.everyNanos() % 2 == 0));
+        long now = agenda.now();
+        return cuts.values().stream().anyMatch(cut -> cut.cuts(link, now))
+                || chases.values().stream().anyMatch(chase -> chase.cuts(link, now));
     }
 
     /** All that makes a link worse. A node's messages to itself use no link. */

@@ -56,6 +56,7 @@ final class NodeRun implements Node.Surroundings {
     private final Plan plan;
     private final NodeProgram program;
     private final NodeWorld world;
+    private final BooleanSupplier isSearchOver;
     private final NodeWorkload workload;
     private final Agenda agenda = new Agenda();
     private final Recorder recorder = new Recorder(agenda::now);
@@ -68,7 +69,8 @@ final class NodeRun implements Node.Surroundings {
     private Timing timing = Timing.VIRTUAL;
     private long reportedAt = System.nanoTime();
 
-    NodeRun(Plan plan, NodeProgram program, NodeWorld world) {
+    NodeRun(Plan plan, NodeProgram program, NodeWorld world, BooleanSupplier isSearchOver) {
+        this.isSearchOver = isSearchOver;
         this.plan = plan;
         this.program = program;
         this.world = world;
@@ -76,7 +78,7 @@ final class NodeRun implements Node.Surroundings {
         for (int place = 0; place < plan.spec().nodes(); place++) {
             nodes.add(new Node(place + 1L, program.nodeName(place), this));
         }
-        this.faults = new NodeFaults(agenda, nodes, this::draw);
+        this.faults = new NodeFaults(agenda, nodes, plan.spec().seed(), this::draw);
         this.network = new Network(agenda, nodes, plan.spec(), program.latency(), faults);
         this.clients = new Clients(plan, workload, nodes, agenda, network, recorder);
         this.workplace = new Workplace(program.command(), nodes);
@@ -97,6 +99,9 @@ final class NodeRun implements Node.Surroundings {
                 findings.addAll(judge(recovery));
             } catch (TooSlow slow) {
                 findings.add(new TestResult.Finding("test", new Verdict.Unknown(String.valueOf(slow.getMessage()))));
+                if (!workload.converges() && checked() instanceof Verdict.Invalid soFar) {
+                    findings.add(new TestResult.Finding(workload.checker().name(), soFar));
+                }
             } catch (Breach breach) {
                 findings.add(new TestResult.Finding("protocol", verdict(breach)));
             }
@@ -155,11 +160,13 @@ final class NodeRun implements Node.Surroundings {
         long begun = agenda.now();
         Duration allowed = (workload.converges() ? TO_CONVERGE : TO_RECOVER)
                 .plus(program.latency().mean().multipliedBy(HOPS));
-        while (true) {
+        for (int round = 1; ; round++) {
             boolean isLast = agenda.now() - begun >= allowed.toNanos();
             List<Node> answered = clients.readFinally();
             runUntil(clients::areIdle);
-            boolean serves = workload.converges() ? answered.size() == nodes.size() : !answered.isEmpty();
+            // Each node may hold another mistake, so one that is still catching up is asked a second time.
+            boolean needsAll = workload.converges() || (round == 1 && !isLast);
+            boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
             if (serves && (isLast || !workload.converges() || !(checked() instanceof Verdict.Invalid))) {
                 return new Verdict.Valid(answered.size() + " of " + nodes.size() + " nodes answered at the end");
             }
@@ -258,7 +265,8 @@ final class NodeRun implements Node.Surroundings {
     public void send(Node node, Message message) {
         long spent = System.nanoTime() - begunAt;
         long planned = Math.max(agenda.now(), plan.spec().time().toNanos());
-        if (spent - world.patience().toNanos() > MAX_SLOWDOWN * planned) {
+        if (spent - world.patience().toNanos() > MAX_SLOWDOWN * planned
+                || (timing == Timing.VIRTUAL && spent > planned && isSearchOver.getAsBoolean())) {
             throw new TooSlow("the run was given up after " + spent / SECOND + " s, in which it reached second "
                     + agenda.now() / SECOND + " with " + network.betweenNodes()
                     + " messages between nodes; look for messages that go round in a circle, or lower --rate");

@@ -7,9 +7,10 @@ import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Runs tests whose servers are programs that speak Maelstrom's protocol. Threads may share it.
@@ -54,9 +55,10 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
 
     /** The names of the faults that programs can get. */
     public static List<String> nemeses() {
-        return Stream.of(List.of(Nemeses.ANY_PARTITION), NodeFaults.OF_NETWORK, NodeFaults.OF_KILLS)
-                .flatMap(List::stream)
-                .toList();
+        var names = new ArrayList<>(List.of(Nemeses.ANY_PARTITION));
+        NodeFaults.OF_NETWORK.forEach(names::addAll);
+        names.addAll(NodeFaults.OF_KILLS);
+        return List.copyOf(names);
     }
 
     /**
@@ -65,7 +67,16 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
      * @throws HarnessException if the program cannot be started
      */
     public NodeResult run(Plan plan) {
-        return new NodeRun(plan, programOf(plan.spec()), this).run();
+        return run(plan, () -> false);
+    }
+
+    /**
+     * Runs a plan as a part of a search.
+     *
+     * @param isSearchOver once it is, a run is given up as soon as it has taken longer than planned
+     */
+    public NodeResult run(Plan plan, BooleanSupplier isSearchOver) {
+        return new NodeRun(plan, programOf(plan.spec()), this, isSearchOver).run();
     }
 
     private static NodeProgram programOf(TestSpec spec) {

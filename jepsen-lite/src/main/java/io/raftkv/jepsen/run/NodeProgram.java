@@ -129,18 +129,27 @@ public record NodeProgram(
 
     /** The same with another latency. */
     public NodeProgram latency(Latency other) {
+        return with(other, maxWritesPerKey);
+    }
+
+    /** The same program with another number of operations for each key. */
+    public NodeProgram maxWritesPerKey(int other) {
+        return with(latency, other);
+    }
+
+    private NodeProgram with(Latency otherLatency, int otherWritesPerKey) {
         return new NodeProgram(
                 command,
                 isInMemory,
                 firstNode,
-                other,
+                otherLatency,
                 faultInterval,
                 topology,
                 consistency,
                 availability,
                 keyCount,
                 maxTxnLength,
-                maxWritesPerKey);
+                otherWritesPerKey);
     }
 
     /** The name of a node, whose place is counted from 0. */

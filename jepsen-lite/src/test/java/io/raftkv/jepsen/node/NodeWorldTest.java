@@ -2,15 +2,20 @@ package io.raftkv.jepsen.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.raft.sim.Link;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,6 +111,49 @@ class NodeWorldTest {
 
         assertThat(violation(run(WITH_TICKS + flood)))
                 .contains("floods the network with more than 20400 messages in a second");
+    }
+
+    @Test
+    void runOfASearchThatIsOverIsGivenUpOnceItHasTakenLongerThanPlanned() {
+        String circle = "echo '{\"src\":\"n\",\"dest\":\"n2\",\"body\":{\"msg_id\":1}}'";
+        var program = NodeProgram.of(List.of("sh", "-c", WITH_TICKS + "f() { sleep 0.2; " + circle + "; }; serve f"));
+        var spec = new TestSpec("echo", "none", 2, 2, 100, Duration.ofMillis(100), 1, Conditions.USUAL, program);
+
+        var result = new NodeWorld(Duration.ofMinutes(10), true, line -> {})
+                .run(Plan.of(spec), () -> true)
+                .result();
+
+        assertThat(result.findings().getFirst().verdict())
+                .isInstanceOf(Verdict.Unknown.class)
+                .extracting(Verdict::explanation)
+                .asString()
+                .contains("was given up", "go round in a circle");
+    }
+
+    @Test
+    void programWithoutTimersRepeatsItsRunUnchanged() {
+        assumeTrue(NodeProcess.canSeeSleep());
+        String script = START + UNIQUE + "reply '\"type\":\"init_ok\"'; while next; do generate; done";
+        var first = run(script);
+
+        assertThat(first.result().isGood()).isTrue();
+        assumeTrue(first.timing() == Timing.IN_STEP, "the machine kept a node waiting for a second");
+        var second = run(script);
+        assumeTrue(second.timing() == Timing.IN_STEP, "the machine kept a node waiting for a second");
+        assertThat(second.result().history()).isEqualTo(first.result().history());
+    }
+
+    @Test
+    void chaseCutsOffWhoeverTalksAndLetsTheOneBeforeReturn() {
+        var chase = new Chase(new SplittableRandom(1), 3, 100);
+
+        for (long talker : List.of(1L, 2L)) {
+            assertThat(IntStream.range(0, 40).filter(message -> chase.strikes(talker, 0)))
+                    .hasSize(1);
+            assertThat(chase.cuts(new Link(3, talker), 0)).isTrue();
+            assertThat(chase.cuts(new Link(3, 3 - talker), 0)).isFalse();
+        }
+        assertThat(chase.cuts(new Link(3, 2), 100)).isFalse();
     }
 
     @Test
