@@ -38,12 +38,7 @@ class GoRaftExampleTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {
-                "LONGEST_LOG_WINS",
-                "REPEATED_COMMAND_IS_EXECUTED_TWICE",
-                "LATE_MESSAGE_CUTS_THE_LOG",
-                "REPEATED_VOTE_COUNTS_TWICE",
-                "COMMIT_BY_COUNT",
-                "VOTE_IS_NOT_SAVED"
+                "REPEATED_VOTE_COUNTS_TWICE", "VOTE_IS_NOT_SAVED"
             })
     @EnabledIfSystemProperty(named = Example.ALL, matches = "true")
     void mistakeIsFoundWithinTwoMinutesAndItsSeedRepeatsIt(GoRaftMistake mistake) throws Exception {
