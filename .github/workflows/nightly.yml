@@ -344,3 +344,25 @@ jobs:
           docker load --input target/raft-kv-*.image.tar
           docker run --detach --read-only --volume raft-kv:/data --name n1 "$(docker images --format '{{.Repository}}:{{.Tag}}' raft-kv)"
           docker exec n1 java @/kvctl --command-timeout=1m put greeting hello
+
+  kubernetes:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # The runner has conda.
+      - run: '"$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba'
+      - run: >
+          mvn -B -ntp -pl kv-server -am test -Draftkv.place.all=true
+          -Dtest=AutomaticPlaceTest -Dsurefire.failIfNoSpecifiedTests=false
+      - run: mvn -B -ntp package -Dmaven.test.skip=true && kv-server/distribution/image
+      # The chart, the manifests and the modules; then a StatefulSet that grows, shrinks, and loses volumes and nodes.
+      - run: |
+          for part in checks life; do
+            sudo env "PATH=$PATH:$RUNNER_TEMP/mamba/bin" "JAVA_HOME=$JAVA_HOME" "TOOLS=$RUNNER_TEMP/tools" .ci/kubernetes/run $part
+          done

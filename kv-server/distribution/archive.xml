@@ -145,10 +145,38 @@
       <directory>${root}/kv-server/distribution</directory>
       <outputDirectory/>
       <includes>
+        <include>helm</include>
+        <include>helm/raft-kv</include>
+        <include>helm/raft-kv/Chart.yaml</include>
+        <include>helm/raft-kv/monitoring</include>
+        <include>helm/raft-kv/monitoring/dashboard.json</include>
+        <include>helm/raft-kv/monitoring/rules.yaml</include>
+        <include>helm/raft-kv/templates</include>
+        <include>helm/raft-kv/templates/NOTES.txt</include>
+        <include>helm/raft-kv/templates/_names.tpl</include>
+        <include>helm/raft-kv/templates/_pods.tpl</include>
+        <include>helm/raft-kv/templates/backup.yaml</include>
+        <include>helm/raft-kv/templates/certificates.yaml</include>
+        <include>helm/raft-kv/templates/monitoring.yaml</include>
+        <include>helm/raft-kv/templates/network.yaml</include>
+        <include>helm/raft-kv/templates/shrinking.yaml</include>
+        <include>helm/raft-kv/templates/statefulset.yaml</include>
+        <include>helm/raft-kv/values.schema.json</include>
+        <include>helm/raft-kv/values.yaml</include>
+        <include>kubernetes</include>
+        <include>kubernetes/raft-kv.yaml</include>
         <include>systemd</include>
         <include>systemd/raft-kv-backup.service</include>
         <include>systemd/raft-kv-backup.timer</include>
         <include>systemd/raft-kv.service</include>
+        <include>terraform</include>
+        <include>terraform/kubernetes</include>
+        <include>terraform/kubernetes/common.tf</include>
+        <include>terraform/kubernetes/main.tf</include>
+        <include>terraform/machines</include>
+        <include>terraform/machines/common.tf</include>
+        <include>terraform/machines/install</include>
+        <include>terraform/machines/main.tf</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
