@@ -322,6 +322,21 @@ jobs:
           name: ratios
           path: target/ratios
 
+  monitoring:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install -y prometheus
+      - run: mvn -B -ntp package -Dmaven.test.skip=true
+      # Our dashboard and alerts, and etcd's, on three servers under faults. The runner has Go and Python.
+      - run: .ci/monitoring/run
+
   production:
     runs-on: ubuntu-latest
     timeout-minutes: 30
