@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.raftkv.client.Credentials;
+import io.raftkv.client.Endpoint;
 import io.raftkv.client.Get;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.KvClient;
@@ -28,6 +30,7 @@ import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +53,9 @@ class ApplyTest {
     private TestServers servers;
     private KvClient client;
     private boolean killsAfterEachChange;
+    private Endpoint given = first.endpoint();
+    private UnaryOperator<List<Endpoint>> network = UnaryOperator.identity();
+    private Credentials operator;
 
     @BeforeEach
     void start() {
@@ -109,6 +115,57 @@ class ApplyTest {
         }
         assertThat(apply("users: []")).isEqualTo(1);
         assertThat(lines.getLast()).contains("user name is empty");
+    }
+
+    @Test
+    void rootWhoHadNoPasswordCanLogInAfterAuthenticationIsEnabled() throws IOException {
+        client.auth().addUserWithoutPassword("root");
+        Files.writeString(directory.resolve("secret"), "s3cret");
+
+        assertThat(apply("{auth: true, users: [{name: root, password-file: secret}]}"))
+                .as("%s", lines)
+                .isZero();
+
+        try (var root = new KvClient(config().credentials("root", "s3cret"))) {
+            assertThat(root.auth().status().enabled()).isTrue();
+        }
+    }
+
+    @Test
+    void lastUserWhoCanLogInStaysIfThePasswordOfRootCannotBeSet() throws IOException {
+        operator = new Credentials("admin", "old");
+        client.auth().addUser(operator);
+        client.auth().addUserWithoutPassword("root");
+        client.auth().grantRole("admin", "root");
+        client.auth().grantRole("root", "root");
+        client.auth().enable();
+        Files.writeString(directory.resolve("secret"), "s3cret");
+
+        assertThat(apply("users: [{name: root, password-file: secret}]")).isEqualTo(1);
+
+        try (var admin = new KvClient(config().credentials("admin", "old"))) {
+            assertThat(admin.auth().rolesOf("admin").names()).containsExactly("root");
+        }
+        assertThat(lines.getLast()).contains("'change the password of user root' had no effect");
+    }
+
+    /** Members advertise localhost by default, which is another machine for an operator who uses a tunnel. */
+    @Test
+    void otherClusterAtTheClientUrlOfAMemberIsNeverChanged() {
+        var stranger = TestServers.place("stranger");
+        servers.form(List.of(stranger));
+        given = Endpoint.parse("tunnel:2379");
+        // Each client is at its last endpoint, as after failures of the others.
+        network = endpoints -> List.of((endpoints.getLast().equals(given) ? first : stranger).endpoint());
+        try (var other = TestServers.client(List.of(stranger))) {
+            other.auth().addRole("theirs");
+            client.auth().addRole("ours");
+
+            assertThat(apply("roles: []")).isZero();
+
+            assertThat(other.auth().roles().names()).containsExactly("theirs");
+            assertThat(client.auth().roles().names()).isEmpty();
+        }
     }
 
     @Test
@@ -187,10 +244,11 @@ class ApplyTest {
             throw new AssertionError(e);
         }
         var command = new ApplyCommand(
-                () -> List.of(first.endpoint()),
+                () -> List.of(given),
                 (endpoints, user) -> {
-                    var config = KvClientConfig.of(endpoints).requestTimeout(Duration.ofSeconds(10));
-                    return new KvClient(user == null ? config : config.credentials(user.user(), user.password()));
+                    var config = KvClientConfig.of(network.apply(endpoints)).requestTimeout(Duration.ofSeconds(10));
+                    var login = user == null ? operator : user;
+                    return new KvClient(login == null ? config : config.credentials(login.user(), login.password()));
                 },
                 InputStream.nullInputStream());
         var output = new PrintWriter(Writer.nullWriter()) {

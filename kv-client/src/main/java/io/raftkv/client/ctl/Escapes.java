@@ -4,14 +4,17 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Turns text from users and servers into one line that cannot control a terminal. */
-final class Escapes {
+/**
+ * Turns text from users and servers into one line that cannot control a terminal. A part of {@code kvctl}, not of the
+ * library's interface.
+ */
+public final class Escapes {
     private static final HexFormat BYTES = HexFormat.of().withPrefix("\\x");
 
     private Escapes() {}
 
     /** The text, with each control character as its bytes, such as {@code \x1b}. */
-    static String of(String text) {
+    public static String of(String text) {
         var line = new StringBuilder();
         text.codePoints().forEach(each -> append(line, each));
         return line.toString();

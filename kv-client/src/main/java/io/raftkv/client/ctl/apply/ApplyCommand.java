@@ -3,6 +3,7 @@ package io.raftkv.client.ctl.apply;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
+import io.raftkv.client.ctl.Escapes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "apply",
         description = {
             "Brings members, users, roles, history and alarms to the state that a YAML file declares.",
-            "What the file leaves out stays as it is, but a list is complete: whatever it lacks is removed."
+            "A section that the file leaves out stays as it is. Every other one is complete: what it lacks is removed."
         })
 public final class ApplyCommand implements Callable<Integer> {
 
@@ -39,7 +39,6 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
 
     private final Supplier<List<Endpoint>> endpoints;
     private final Connector connector;
@@ -165,7 +164,7 @@ public final class ApplyCommand implements Callable<Integer> {
             String problem = String.valueOf(unusable.getMessage());
             throw new ParameterException(
                     spec.commandLine(),
-                    plain(file + (problem.matches("(?s)(line|not) .*") ? ": " : " ") + problem),
+                    Escapes.of(file + (problem.matches("(?s)(line|not) .*") ? ": " : " ") + problem),
                     unusable);
         }
     }
@@ -175,16 +174,10 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private void print(String line) {
-        spec.commandLine().getOut().println(plain(line));
+        spec.commandLine().getOut().println(Escapes.of(line));
     }
 
     private void complain(String line) {
-        spec.commandLine().getErr().println("kvctl apply: " + plain(line));
-    }
-
-    /** Names come from the file and from the cluster, and must not control the terminal. */
-    private static String plain(String line) {
-        return CONTROL.matcher(line)
-                .replaceAll(found -> "\\\\u%04x".formatted(found.group().codePointAt(0)));
+        spec.commandLine().getErr().println("kvctl apply: " + Escapes.of(line));
     }
 }

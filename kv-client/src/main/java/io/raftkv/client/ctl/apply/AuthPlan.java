@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * The steps to the declared roles and users. Everything is granted before anything is taken away, so a user who has a right
- * at the start and at the end has it all the time. The user and the role {@code root} are never deleted.
+ * at the start and at the end has it all the time. The user and the role {@code root} stay, even if the file lacks them.
  */
 final class AuthPlan {
 
@@ -52,11 +52,17 @@ final class AuthPlan {
         return steps;
     }
 
-    /** An old password of root would lock everybody out, and cannot be told from the declared one until then. */
+    /**
+     * Creates root anew, because it may have another password or be unable to have one. That would lock everybody out, and
+     * the cluster does not tell before it is too late.
+     */
     private static void enable(Declaration declared, Auth auth) {
         var root = declared.rootLogin();
         if (root != null) {
-            auth.changePassword(root);
+            var roles = auth.rolesOf(ROOT).names();
+            auth.deleteUser(ROOT);
+            auth.addUser(root);
+            roles.forEach(role -> auth.grantRole(ROOT, role));
         }
         auth.enable();
     }
@@ -114,7 +120,7 @@ final class AuthPlan {
                         "add user " + name + (login == null ? " without a password" : ""),
                         login == null ? () -> auth.addUserWithoutPassword(name) : () -> auth.addUser(login)));
             } else if (login != null && !logsIn.test(login)) {
-                // The password may be the one of this run.
+                // Decisive, because this run may be logged in with the old password.
                 grants.add(Step.decisive("change the password of user " + name, () -> auth.changePassword(login)));
             }
             planRolesOf(name, user, present.contains(name) ? auth.rolesOf(name).names() : List.of());

@@ -2,6 +2,7 @@ package io.raftkv.client.ctl.apply;
 
 import io.raftkv.client.KvException;
 import io.raftkv.client.RequestRefusedException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -65,9 +66,22 @@ final class Convergence {
         }
     }
 
+    /**
+     * The plan ends at a change that this run has already made. Making it twice could go on forever, for example against
+     * another run with another file. Skipping it is not safe either, because later steps rely on it.
+     */
     private List<Step> plan() {
         doing = "look at the cluster";
-        return planner.get().stream().filter(this::isDue).map(this::unlessDone).toList();
+        var steps = new ArrayList<Step>();
+        for (Step step : planner.get()) {
+            if (!done.contains(step.text())) {
+                steps.add(step);
+            } else if (step.kind() != Step.Kind.UPKEEP) {
+                steps.add(Step.byHand("'" + step.text() + "' had no effect, or was undone at once; find out why"));
+                break;
+            }
+        }
+        return steps;
     }
 
     private void carryOut(Step step) {
@@ -79,17 +93,6 @@ final class Convergence {
 
     int changes() {
         return done.size();
-    }
-
-    private boolean isDue(Step step) {
-        return step.kind() != Step.Kind.UPKEEP || !done.contains(step.text());
-    }
-
-    /** Making a change twice could go on forever, for example against another run with another file. */
-    private Step unlessDone(Step step) {
-        return done.contains(step.text())
-                ? Step.byHand("'" + step.text() + "' had no effect, or was undone at once; find out why")
-                : step;
     }
 
     /** The changes at the start of a plan, up to the first one after which the cluster needs another look. */

@@ -8,7 +8,6 @@ import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.RequestRefusedException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -19,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster that a run changes. It stays within reach although the run may remove the members at the given endpoints,
  * enable authentication, or change its own password. For one thread; the methods fail like requests.
+ *
+ * <p>A member's client URL, such as {@code localhost}, may lead to another cluster from here. So no change is sent there
+ * before that member has answered at it.
  */
 final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
 
@@ -28,6 +30,7 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
     record State(Member member, Endpoint endpoint, MemberStatus status) {}
 
     private final ApplyCommand.Connector connector;
+    private final List<Endpoint> given;
     private KvClient client;
     private List<Endpoint> endpoints;
 
@@ -36,17 +39,14 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
 
     ManagedCluster(List<Endpoint> endpoints, ApplyCommand.Connector connector) {
         this.connector = connector;
+        this.given = endpoints;
         this.endpoints = endpoints;
         this.client = connector.connect(endpoints, null);
     }
 
     /** Looks at the cluster, and returns all steps that it needs. They are valid until the next call. */
     List<Step> plan(Declaration declared) {
-        var all = new LinkedHashSet<>(endpoints);
-        members(declared.rootLogin()).forEach(member -> endpointOf(member).forEach(all::add));
-        if (all.size() > endpoints.size()) {
-            reconnect(List.copyOf(all), login);
-        }
+        logIn(declared.rootLogin());
         var steps = new ArrayList<>(new SpacePlan(declared, this).steps());
         steps.addAll(AuthPlan.of(declared, client.auth(), this::logsIn));
         var members = declared.members();
@@ -60,18 +60,18 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
     }
 
     /** Becomes the root of the file if the present user is refused. */
-    private List<Member> members(@Nullable Credentials root) {
-        if (root != null && !root.equals(login)) {
-            try {
-                client.auth().roles();
-            } catch (RequestRefusedException refused) {
-                if (!logsIn(root)) {
-                    throw refused;
-                }
-                reconnect(endpoints, root);
-            }
+    private void logIn(@Nullable Credentials root) {
+        if (root == null || root.equals(login)) {
+            return;
         }
-        return list();
+        try {
+            client.auth().roles();
+        } catch (RequestRefusedException refused) {
+            if (!logsIn(root)) {
+                throw refused;
+            }
+            reconnect(endpoints, root);
+        }
     }
 
     private void reconnect(List<Endpoint> others, @Nullable Credentials user) {
@@ -101,18 +101,23 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
     /** Leaves out the members that do not answer. */
     List<State> states(List<Member> members) {
         return members.stream()
-                .flatMap(
-                        member -> endpointOf(member).filter(endpoints::contains).map(at -> state(member, at)))
+                .flatMap(member -> endpointOf(member).map(at -> state(member, at)))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
     private @Nullable State state(Member member, Endpoint endpoint) {
-        try {
-            var status = client.status(endpoint);
+        try (var direct = connector.connect(List.of(endpoint), login)) {
+            var status = direct.status(endpoint);
             return status.header().memberId() == member.id() ? new State(member, endpoint, status) : null;
         } catch (KvException silent) {
             return null;
+        }
+    }
+
+    void defragment(State member) {
+        try (var direct = connector.connect(List.of(member.endpoint()), login)) {
+            direct.defragment(member.endpoint());
         }
     }
 
@@ -144,8 +149,16 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
         client.memberPromote(id);
     }
 
+    /** Turns to the remaining members first, because this one may be the only one at the given endpoints. */
     @Override
     public void remove(long id) {
+        var remaining =
+                states(list().stream().filter(member -> member.id() != id).toList());
+        reconnect(
+                Stream.concat(remaining.stream().map(State::endpoint), given.stream())
+                        .distinct()
+                        .toList(),
+                login);
         client.memberRemove(id);
     }
 

@@ -105,7 +105,7 @@ final class MemberPlan {
 
     private List<Step> steps() {
         var steps = new ArrayList<Step>();
-        with(Member.Role.LEARNER).forEach(member -> steps.add(remove(member)));
+        surplus(Member.Role.LEARNER).forEach(member -> steps.add(remove(member)));
         for (Server server : declared) {
             if (!found.containsKey(server)) {
                 steps.add(Step.decisive(
@@ -131,9 +131,9 @@ final class MemberPlan {
         return steps;
     }
 
-    /** Those that are down go first, because each of the others is then needed for a smaller majority. */
+    /** Those that are down go first, because the majority may need the running ones until then. */
     private List<Step> removalsOfVoters() {
-        var voters = with(Member.Role.VOTER);
+        var voters = surplus(Member.Role.VOTER);
         Set<Long> answering = voters.size() > 1 ? cluster.answering(voters) : Set.of();
         return voters.stream()
                 .sorted(Comparator.comparing((Member member) -> answering.contains(member.id()))
@@ -142,7 +142,7 @@ final class MemberPlan {
                 .toList();
     }
 
-    private List<Member> with(Member.Role role) {
+    private List<Member> surplus(Member.Role role) {
         return surplus.stream().filter(member -> member.role() == role).toList();
     }
 
@@ -154,7 +154,7 @@ final class MemberPlan {
     }
 
     private String initialCluster() {
-        var leaving = with(Member.Role.VOTER).stream()
+        var leaving = surplus(Member.Role.VOTER).stream()
                 .map(member -> new Server(member.name(), member.peerUrls(), member.role()));
         return Stream.concat(declared.stream(), leaving)
                 .flatMap(server -> server.peerUrls().stream().map(url -> server.name() + "=" + url))

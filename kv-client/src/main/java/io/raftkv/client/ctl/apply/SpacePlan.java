@@ -72,7 +72,7 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
                 hasRoom = false;
                 String name = state.member().name();
                 if (status.dbSizeInUse() < status.dbSizeQuota()) {
-                    steps.add(Step.upkeep("defragment " + name, () -> client.defragment(state.endpoint())));
+                    steps.add(Step.upkeep("defragment " + name, () -> cluster.defragment(state)));
                 }
                 steps.add(Step.byHand("the alarm NOSPACE stays while " + name + " is over its quota; delete keys, keep"
                         + " fewer revisions, or raise --quota-backend-bytes"));
