@@ -51,14 +51,22 @@ final class Summary {
 
     private static final Set<String> OF_RESPONSES = Set.of("deleted", "succeeded", "ID");
 
+    /** A request has room for a million empty operations, which would fill the heap as JSON. */
+    private static final int MAX_OPERATIONS = 1_000;
+
     private final JsonObject request = new JsonObject();
     private final List<Interval> intervals = new ArrayList<>();
+    private int omitted;
 
     Summary(Call call) {
         if (call.request() instanceof TxnRequest txn) {
             var operations = new JsonArray();
             addOperations(txn, call.response() instanceof TxnResponse response ? response : null, operations);
             request.add("operations", operations);
+            if (omitted > 0) {
+                request.addProperty("omitted", omitted);
+                intervals.clear();
+            }
         } else if (call.request() != null) {
             copyRequest(call.request(), request);
         }
@@ -69,7 +77,7 @@ final class Summary {
         return request;
     }
 
-    /** The keys that the request reads or writes; empty if it names none. */
+    /** The keys that the request reads or writes; empty if it names none, or too many to list. */
     List<Interval> intervals() {
         return intervals;
     }
@@ -87,7 +95,7 @@ final class Summary {
 
     /** Lists the compares, and the operations that were executed. Without a response, lists those of both branches. */
     private void addOperations(TxnRequest txn, @Nullable TxnResponse response, JsonArray target) {
-        txn.getCompareList().forEach(compare -> target.add(operation("Compare", compare)));
+        txn.getCompareList().forEach(compare -> list("Compare", compare, false, target));
         if (response == null) {
             txn.getSuccessList().forEach(operation -> addOperation(operation, null, target));
             txn.getFailureList().forEach(operation -> addOperation(operation, null, target));
@@ -100,16 +108,16 @@ final class Summary {
     }
 
     private void addOperation(RequestOp operation, @Nullable ResponseOp response, JsonArray target) {
+        boolean wasExecuted = response != null;
         switch (operation.getRequestCase()) {
-            case REQUEST_RANGE -> target.add(operation("Range", operation.getRequestRange()));
-            case REQUEST_PUT -> target.add(operation("Put", operation.getRequestPut()));
+            case REQUEST_RANGE -> list("Range", operation.getRequestRange(), false, target);
+            case REQUEST_PUT -> list("Put", operation.getRequestPut(), wasExecuted, target);
             case REQUEST_DELETE_RANGE -> {
-                var deletion = operation("DeleteRange", operation.getRequestDeleteRange());
-                if (response != null) {
+                var deletion = list("DeleteRange", operation.getRequestDeleteRange(), wasExecuted, target);
+                if (response != null && deletion != null) {
                     deletion.addProperty(
                             "deleted", response.getResponseDeleteRange().getDeleted());
                 }
-                target.add(deletion);
             }
             case REQUEST_TXN ->
                 addOperations(operation.getRequestTxn(), response == null ? null : response.getResponseTxn(), target);
@@ -117,10 +125,16 @@ final class Summary {
         }
     }
 
-    private JsonObject operation(String method, Message fields) {
+    /** Returns null if the list is full. A write is listed even then, so that no client can hide it behind reads. */
+    private @Nullable JsonObject list(String method, Message fields, boolean hasWritten, JsonArray target) {
+        if (target.size() >= MAX_OPERATIONS && !hasWritten) {
+            omitted++;
+            return null;
+        }
         var operation = new JsonObject();
         operation.addProperty("method", method);
         copyRequest(fields, operation);
+        target.add(operation);
         return operation;
     }
 

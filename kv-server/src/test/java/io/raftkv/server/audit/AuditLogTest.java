@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,25 @@ class AuditLogTest {
                 .asString()
                 .contains("'Range'");
         assertThat(recorded("all", List.of(), calls)).hasSize(3);
+    }
+
+    @Test
+    void hugeTransactionGivesAShortLineThatStillHasItsWrites() throws IOException {
+        var txn = TxnRequest.newBuilder()
+                .addAllCompare(Collections.nCopies(50_000, Compare.getDefaultInstance()))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put("b")))
+                .build();
+        var response = TxnResponse.newBuilder()
+                .setSucceeded(true)
+                .addResponses(ResponseOp.getDefaultInstance())
+                .build();
+        var selected = List.of(new Interval(bytes("b"), bytes("c")));
+
+        var lines = recorded("changes", selected, new Call(CLIENT, "Txn", txn, response, "OK", ""), call("Txn", txn));
+
+        assertThat(lines).allMatch(line -> line.length() < 50_000, "is short").hasSize(2);
+        assertThat(lines.getFirst()).contains("{'method':'Put','key':'b'}", "'omitted':49000");
+        assertThat(lines.getLast()).contains("'omitted':49001");
     }
 
     @Test
