@@ -73,9 +73,11 @@ class Reading {
             runs.at(-1).lines.push(line);
             if (line.after || line.isFlat) {
                 lastStep = Object.assign(line, !isEmbedded && {place});
-                this.count(FlatSteps.name(line.server), number);
+                this.admit(FlatSteps.name(line.server)).add(number);
             } else if ("broken" in line) {
                 lastStep.isBeforeFailure = true;
+            } else if ("server" in line) {
+                this.admit(FlatSteps.name(line.server));
             }
         });
         return runs;
@@ -140,18 +142,19 @@ class Reading {
         return line instanceof Object && !Array.isArray(line) ? line : null;
     }
 
-    /** A server whose name is spelled in two ways would be shown as two. */
-    count(server, file) {
+    /** Counts the server of a line, and returns the files with its steps. One with two spellings would be shown as two. */
+    admit(server) {
         const plain = name => name.normalize("NFKC").toLowerCase().replace(/\s|\.$/g, "");
         const known = !this.servers.has(server) && [...this.servers.keys()].find(other => plain(other) === plain(server));
         if (known) {
             this.fields.refuse(`"server" is "${server}", but an earlier line has "${known}": spell a name in one way, and give`
                 + " different servers different names");
         }
-        this.servers.set(server, (this.servers.get(server) ?? new Set()).add(file));
+        this.servers.set(server, this.servers.get(server) ?? new Set());
         if (this.servers.size > Fields.TABLE.limits.servers) {
             this.fields.refuse(`a recording can have at most ${Fields.TABLE.limits.servers} servers`);
         }
+        return this.servers.get(server);
     }
 
     /** One server can have several files. Files of whole clusters with the same servers are different runs. */

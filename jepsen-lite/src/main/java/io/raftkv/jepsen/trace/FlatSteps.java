@@ -53,7 +53,7 @@ final class FlatSteps {
                         index + " (the log begins at index 1, or after \"snapshot\")",
                         place);
             }
-            String command = entry.has("command") ? JsonLine.canonical(entry.get("command")) : null;
+            String command = entry.has("command") ? JsonLine.command(entry.get("command")) : null;
             entries.add(new Log.Entry(index, entry.get("term").getAsLong(), command));
         }
         return entries;

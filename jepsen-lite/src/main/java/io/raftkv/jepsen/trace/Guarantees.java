@@ -45,12 +45,14 @@ final class Guarantees {
     /** Checks the next step of the server {@code id}. */
     Optional<Broken> check(String id, Step step) {
         Step before = latest.put(new Source(id, step.place().file()), step);
+        // Entries up to "kept" were checked in earlier steps, and those up to "wasCommitted" also as committed ones.
         long kept = before == null ? 0 : step.log().keptFrom(before.log());
         long wasCommitted = before == null ? 0 : Math.min(kept, before.commitIndex());
         long term = highestTerm(id, step);
         return leads(id, step)
                 .or(() -> before == null ? Optional.empty() : onlyAppends(before, step, kept))
                 .or(() -> stores(step, kept))
+                .or(() -> before == null ? Optional.empty() : compacts(before, step, term))
                 .or(() -> commits(step, wasCommitted, term));
     }
 
@@ -67,7 +69,10 @@ final class Guarantees {
         return Optional.ofNullable(amnesia);
     }
 
-    /** A crash can undo a term that was not yet on disk, but not what the server has learned about commits in it. */
+    /**
+     * The latest term in which the entries that a server commits can have been committed. Its current term may be lower,
+     * because a crash can undo a term that was not yet on disk.
+     */
     private long highestTerm(String id, Step step) {
         Step highest = inHighestTerm.merge(id, step, (old, next) -> next.term() >= old.term() ? next : old);
         if (amnesia == null && step.term() < highest.term() && step.log().lastIndex() == 0) {
@@ -77,7 +82,7 @@ final class Guarantees {
         return highest.term();
     }
 
-    /** Election Safety, and Leader Completeness for the entries that are known to be committed by now. */
+    /** Election Safety, and Leader Completeness for the entries that are known to be committed so far. */
     private Optional<Broken> leads(String id, Step step) {
         if (!step.isLeader()) {
             return Optional.empty();
@@ -139,7 +144,23 @@ final class Guarantees {
         return Optional.empty();
     }
 
-    /** State Machine Safety, and Leader Completeness for the leaders that are known by now. */
+    /** A snapshot that ends at an entry of the server's own log commits all entries up to it, even in a single step. */
+    private Optional<Broken> compacts(Step before, Step step, long term) {
+        Log old = before.log();
+        Log.Entry end = step.log().start();
+        if (end.index() <= old.start().index()
+                || end.index() > old.lastIndex()
+                || old.at(end.index()).contradicts(end)) {
+            return Optional.empty();
+        }
+        Optional<Broken> broken = Optional.empty();
+        for (Log.Entry entry : old.between(before.commitIndex(), end.index())) {
+            broken = broken.or(() -> commit(new Committed(entry, Math.max(term, end.term()), step), "commits "));
+        }
+        return broken;
+    }
+
+    /** State Machine Safety, and Leader Completeness for the leaders that are known so far. */
     private Optional<Broken> commits(Step step, long wasCommitted, long term) {
         Log log = step.log();
         Optional<Broken> broken = log.start().term() == Log.UNKNOWN_TERM
@@ -160,6 +181,7 @@ final class Guarantees {
                     commit.step(),
                     verb + entry + ", but " + at(first.step()) + " has committed " + first.entry());
         }
+        // Later terms need a record only if they commit further, so that the indexes rise with the terms.
         var known = committedByTerm.floorEntry(commit.term());
         if (known != null && known.getValue().entry().index() >= entry.index()) {
             return Optional.empty();

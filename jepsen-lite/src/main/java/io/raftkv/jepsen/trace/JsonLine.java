@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -110,20 +111,30 @@ final class JsonLine {
      * count, because encodings such as Go's turn one into the other.
      */
     static String canonical(JsonElement value) {
-        return sorted(value).toString();
+        return sorted(value, JsonLine::isNothing).toString();
     }
 
-    private static JsonElement sorted(JsonElement value) {
+    /** The same for a command, in which an empty string does not count either: Go writes empty bytes as "" or as null. */
+    static String command(JsonElement value) {
+        return sorted(value, field -> isNothing(field) || field.equals(new JsonPrimitive("")))
+                .toString();
+    }
+
+    private static boolean isNothing(JsonElement field) {
+        return field.isJsonNull() || (field instanceof JsonArray list && list.isEmpty());
+    }
+
+    private static JsonElement sorted(JsonElement value, Predicate<JsonElement> isLeftOut) {
         if (value instanceof JsonArray list) {
             var sorted = new JsonArray();
-            list.forEach(element -> sorted.add(sorted(element)));
+            list.forEach(element -> sorted.add(sorted(element, isLeftOut)));
             return sorted;
         }
         if (value instanceof JsonObject object) {
             var sorted = new JsonObject();
             new TreeMap<>(object.asMap()).forEach((name, field) -> {
-                if (!field.isJsonNull() && !(field instanceof JsonArray list && list.isEmpty())) {
-                    sorted.add(name, sorted(field));
+                if (!isLeftOut.test(field)) {
+                    sorted.add(name, sorted(field, isLeftOut));
                 }
             });
             return sorted;

@@ -88,7 +88,7 @@ final class Log {
         return entries.reversed();
     }
 
-    /** The index up to which this log has kept the entries of one that it was made from, or has only a snapshot. */
+    /** The last index up to which this log shares its entries with an earlier one, and at least that of {@link #start}. */
     long keptFrom(Log earlier) {
         long index = Math.min(lastIndex(), earlier.lastIndex());
         Link own = linkAt(index);

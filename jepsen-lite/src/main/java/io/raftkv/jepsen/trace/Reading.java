@@ -29,7 +29,10 @@ final class Reading {
     private final Fields fields = new Fields();
     private final List<String> notes = new ArrayList<>();
     private final List<Parts> runs = new ArrayList<>();
+
+    /** For each server, the files with its steps. Another program may record its crashes in a file of its own. */
     private final Map<String, Set<String>> filesOfServers = new LinkedHashMap<>();
+
     private int files;
     private boolean hasHeading;
     private boolean reportsFailure;
@@ -97,6 +100,18 @@ final class Reading {
                         .filter(own -> own.contains(file))
                         .count()
                 > 1;
+    }
+
+    /** Counts the server of a line, and returns the files with its steps. */
+    private Set<String> admit(String id, Place place) throws HistoryFormatException {
+        if (!filesOfServers.containsKey(id)) {
+            refuseOtherSpelling(id, place);
+            if (filesOfServers.size() == Fields.limits().servers()) {
+                throw place.refusal(
+                        "a recording can have at most " + Fields.limits().servers() + " servers");
+            }
+        }
+        return filesOfServers.computeIfAbsent(id, unused -> new LinkedHashSet<>());
     }
 
     /** A server whose name is spelled in two ways would seem to share its terms with another leader. */
@@ -167,7 +182,9 @@ final class Reading {
             } else if (Stream.of("suspect", "broken", "summary", "ran", "place").anyMatch(line::has)) {
                 return; // they would distract from the line that the check names, or hide it
             } else if (line.has("server")) {
-                addTurn(Fields.name(line.get("server")), Turn.Messages.NONE, null, row, place);
+                String id = Fields.name(line.get("server"));
+                admit(id, place);
+                addTurn(id, Turn.Messages.NONE, null, row);
             } else {
                 (turns.isEmpty() ? runs.get(run).opening() : turns.getLast().texts()).add(row);
             }
@@ -175,10 +192,11 @@ final class Reading {
 
         private void step(String row, JsonObject line, String shape, Place place) throws HistoryFormatException {
             String id = Fields.name(line.get("server"));
+            admit(id, place).add(place.file());
             Step before = latest.get(id);
             if (shape.equals("step")) {
                 Step step = FlatSteps.step(line, before == null ? Log.EMPTY : before.log(), place);
-                addTurn(id, FlatSteps.messages(line, place), step, row, place);
+                addTurn(id, FlatSteps.messages(line, place), step, row);
                 return;
             }
             Step step = null;
@@ -189,21 +207,12 @@ final class Reading {
             } else if (unstarted.add(id)) {
                 notes.add(place + ": the steps of " + id + " are not checked until a line gives its whole state");
             }
-            addTurn(id, CoreSteps.messages(line), step, row, place);
+            addTurn(id, CoreSteps.messages(line), step, row);
         }
 
-        private void addTurn(String id, Turn.Messages messages, @Nullable Step step, String row, Place place)
-                throws HistoryFormatException {
+        private void addTurn(String id, Turn.Messages messages, @Nullable Step step, String row) {
             if (step != null) {
                 latest.put(id, step);
-            }
-            if (!filesOfServers.containsKey(id)) {
-                refuseOtherSpelling(id, place);
-            }
-            filesOfServers.computeIfAbsent(id, unused -> new LinkedHashSet<>()).add(place.file());
-            if (filesOfServers.size() > Fields.limits().servers()) {
-                throw place.refusal(
-                        "a recording can have at most " + Fields.limits().servers() + " servers");
             }
             Step known = latest.get(id);
             turns.add(

@@ -49,6 +49,16 @@ class GuaranteesTest {
     }
 
     @Test
+    void snapshotCommitsTheEntriesThatItReplaces() throws IOException {
+        String first = committed(leader("a", 2, "2y"), 1);
+        assertThat(violation(first, follower("b", 2, "1x 1z"), compacted(follower("b", 2, ""), 2, 1)))
+                .startsWith("f:3: b breaks State Machine Safety: it commits entry 1 of term 1");
+        // A snapshot from the leader discards a log that conflicts with it or ends before it.
+        assertGood(first, follower("b", 2, "1x 1z"), compacted(follower("b", 2, ""), 2, 2));
+        assertGood(first, follower("b", 2, "1x"), compacted(follower("b", 2, ""), 2, 2));
+    }
+
+    @Test
     void deposedLeaderMayLackWhatALaterTermHasCommitted() throws IOException {
         assertGood(committed(leader("a", 4, "1x 4y"), 2), leader("b", 3, ""), leader("b", 3, "3z"));
     }
@@ -80,6 +90,13 @@ class GuaranteesTest {
                 leader("a", 1, "1x").replace("\"x\"", "{\"k\":1,\"v\":[]}"),
                 follower("b", 1, "1x").replace("\"x\"", "{\"v\":null,\"k\":1.0}"),
                 follower("c", 1, "1x").replace("\"x\"", "null"));
+    }
+
+    @Test
+    void emptyBytesInACommandMayArriveAsNull() throws IOException {
+        assertGood(
+                leader("a", 1, "1x").replace("\"x\"", "{\"k\":1,\"v\":\"\"}"),
+                follower("b", 1, "1x").replace("\"x\"", "{\"k\":1,\"v\":null}"));
     }
 
     @Test

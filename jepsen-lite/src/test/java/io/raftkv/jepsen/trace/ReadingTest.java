@@ -3,6 +3,7 @@ package io.raftkv.jepsen.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.history.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,6 +82,15 @@ class ReadingTest {
         String run = LEADER + LEADER.replace("1", "2");
         var trace = new RaftTrace().add("a", run).add("b", run);
         assertThatThrownBy(() -> trace.check(NO_LIMIT)).hasMessageStartingWith("a and b have the same servers");
+    }
+
+    @Test
+    void crashesMayBeRecordedInAFileOfTheirOwn() throws IOException {
+        var trace = new RaftTrace()
+                .add("1", LEADER)
+                .add("2", LEADER.replace("1", "2"))
+                .add("crashes", "{\"server\":1,\"stopped\":\"crashes\"}\n{\"server\":2,\"stopped\":\"crashes\"}");
+        assertThat(trace.check(NO_LIMIT).conclusion()).isEqualTo(Conclusion.GOOD);
     }
 
     @Test

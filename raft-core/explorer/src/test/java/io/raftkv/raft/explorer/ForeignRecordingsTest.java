@@ -71,6 +71,8 @@ class ForeignRecordingsTest {
     void nameWithTwoSpellingsIsNotTakenForTwoServers() throws IOException {
         assertThat(open(ownClocks.replaceFirst("\"server\":\"bob", "\"server\":\"Bob ")))
                 .startsWith("f:4: \"server\" is \"bob\", but an earlier line has \"Bob \"");
+        assertThat(open(ownClocks + "{\"server\":\"Bob\",\"stopped\":\"crashes\"}\n"))
+                .startsWith("f:11: \"server\" is \"Bob\", but an earlier line has \"bob\"");
     }
 
     @Test
