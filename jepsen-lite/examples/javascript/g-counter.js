@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// g-counter: each node sums up its own deltas, and keeps telling the others its sum. It keeps no files, so test it
+// g-counter: each node adds up its own deltas, and keeps telling the others its sum. It keeps no files, so test it
 // with --in-memory.
 "use strict";
 

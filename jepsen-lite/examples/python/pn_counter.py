@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""pn-counter: each node sums up its own deltas, and keeps telling the others its sum."""
+"""pn-counter: each node adds up its own deltas, and keeps telling the others its sum."""
 
 from node import Journal, Node
 

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * A cut that follows the lead. The first node to send a drawn number of messages is cut off, and the one before it returns.
+ * A partition that follows the leader. The first node to send more than a drawn number of messages, usually the leader, is
+ * cut off from all others. That reconnects the previous victim, and the counting starts again.
  *
  * <p>Counting messages needs no knowledge of the protocol or its timers, and stops a new leader at any step: before anybody
  * has heard of it, after its first entry, or after it has served for a while. Figure 8 of the Raft paper needs three such
@@ -14,7 +15,7 @@ import java.util.random.RandomGenerator;
  */
 final class Chase {
 
-    /** A node may send up to 2 to the power of this to each of the others. */
+    /** The allowance is 1 to 2^DOUBLINGS messages for each other node. Small allowances are the most likely. */
     private static final int DOUBLINGS = 4;
 
     private static final long NOBODY = 0;

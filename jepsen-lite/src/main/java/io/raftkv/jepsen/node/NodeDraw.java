@@ -51,7 +51,7 @@ public record NodeDraw(TestSpec usual, Set<Part> drawn) {
                 Duration.ofMillis(LATENCY_MILLIS.get(random.nextInt(LATENCY_MILLIS.size()))),
                 random.nextBoolean() ? Latency.Distribution.UNIFORM : Latency.Distribution.EXPONENTIAL);
         int rate = choose(Part.RATE, 10 << random.nextInt(5), usual.rate());
-        // With many keys few values are overwritten, so a write that was lost is still missed at the end.
+        // With many keys, few values are overwritten, so the final reads can still reveal a lost write.
         if (random.nextInt(3) > 0 && program.maxWritesPerKey() == 0) {
             long operations = rate * usual.time().toSeconds();
             program = program.maxWritesPerKey(Math.clamp(operations / MANY_KEYS, 1, MOST_WRITES_PER_KEY));

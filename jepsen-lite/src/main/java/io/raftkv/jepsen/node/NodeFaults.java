@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
  */
 final class NodeFaults implements Cluster {
 
-    /** The nemeses that leave a node its memory, grouped by what they do to it. */
+    /** The nemeses that kill no node, in groups of similar ones. A search draws at most one from each group. */
     static final List<List<String>> OF_NETWORK = List.of(
             List.of("partition-one", "partition-half", "majorities-ring", "bridge", "one-way", "primaries", "flapping"),
             List.of(Nemeses.FLAPPING_PRIMARIES),
@@ -40,7 +40,7 @@ final class NodeFaults implements Cluster {
 
     static final List<String> OF_KILLS = List.of("kill", "restart", "rolling-restart", "kill-all");
 
-    /** How many of the last messages decide who leads, for each node. */
+    /** The last LATELY × nodes messages decide which node counts as the leader. */
     private static final int LATELY = 16;
 
     /** Links that are cut; if {@code everyNanos} is positive, only every other period of that length. */
@@ -154,7 +154,7 @@ final class NodeFaults implements Cluster {
         }
     }
 
-    /** Starts those that do not run. */
+    /** Starts the chosen nodes that are down. */
     void restart(List<Node> chosen) {
         var down = chosen.stream().filter(node -> !node.isRunning()).toList();
         down.forEach(Node::start);
@@ -195,7 +195,7 @@ final class NodeFaults implements Cluster {
                 || chases.values().stream().anyMatch(chase -> chase.cuts(link, now));
     }
 
-    /** All that makes a link worse. A node's messages to itself use no link. */
+    /** The delays, losses and duplicates that apply to a link. A node's messages to itself use no link. */
     List<LinkConditions> conditions(Link link) {
         var all = new ArrayList<LinkConditions>();
         for (List<Fault> faults : badLinks.values()) {

@@ -35,12 +35,12 @@ final class NodeRun implements Node.Surroundings {
 
     private static final Duration TO_RECOVER = Duration.ofSeconds(30);
 
-    /** How much longer that is for each unit of latency. */
+    /** Both limits grow by this many times the mean latency. */
     private static final int HOPS = 100;
 
     private static final int LINES_OF_LOG = 10;
 
-    /** How many times longer than planned a run may take, besides the patience. */
+    /** How many times longer than planned a run may take, on top of {@link NodeWorld#patience}. */
     private static final int MAX_SLOWDOWN = 10;
 
     /** The run makes too little progress, for which either the program or the machine may be to blame. */
@@ -164,7 +164,7 @@ final class NodeRun implements Node.Surroundings {
             boolean isLast = agenda.now() - begun >= allowed.toNanos();
             List<Node> answered = clients.readFinally();
             runUntil(clients::areIdle);
-            // Each node may hold another mistake, so one that is still catching up is asked a second time.
+            // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
             boolean needsAll = workload.converges() || (round == 1 && !isLast);
             boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
             if (serves && (isLast || !workload.converges() || !(checked() instanceof Verdict.Invalid))) {
