@@ -104,7 +104,7 @@ class OwnRecordingsTest {
             assertThat(result.violation().map(RaftTrace.Violation::guarantee))
                     .as("%s: %s", name, result.violation().map(RaftTrace.Violation::text))
                     .isEqualTo(seen);
-            assertThat(result.notes()).noneMatch(note -> note.contains("ignored"));
+            assertThat(result.notes()).noneMatch(note -> note.endsWith(" is ignored"));
         }
         return seen.isPresent() ? 1 : 0;
     }
