@@ -42,17 +42,22 @@ record Outcome(TestResult result) {
 
     /** The findings that are not good, and the faults. If the run ended early, only the faults before its end. */
     void explain(PrintWriter out) {
-        for (var finding : result.findings()) {
-            if (!(finding.verdict() instanceof Verdict.Valid)) {
-                out.println(finding.verdict().conclusion() + ": " + finding.check() + ": "
-                        + finding.verdict().explanation());
-            }
-        }
+        printFindings(out);
         var program = result.spec().program();
         if (program == null) {
             printAllFaults(out);
         } else {
             printLastFaults(out, program);
+        }
+    }
+
+    /** The findings that are not good. */
+    void printFindings(PrintWriter out) {
+        for (var finding : result.findings()) {
+            if (!(finding.verdict() instanceof Verdict.Valid)) {
+                out.println(finding.verdict().conclusion() + ": " + finding.check() + ": "
+                        + finding.verdict().explanation());
+            }
         }
     }
 

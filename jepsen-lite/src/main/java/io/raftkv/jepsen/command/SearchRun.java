@@ -53,6 +53,9 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
         double seconds = all.elapsed().toMillis() / 1e3;
         if (found.isEmpty()) {
             out.printf("no violation in %.1f s: %s%n", seconds, runs(all));
+            if (all.good() == 0) {
+                search.lastUnknown().ifPresent(this::explainUnknown);
+            }
             report.warnOfOlderFiles();
             return all.good() > 0 ? JepsenLite.GOOD : JepsenLite.UNKNOWN;
         }
@@ -63,6 +66,12 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
         writing.write(violation);
         report.sayHowToRepeat(violation);
         return outcome.exitCode();
+    }
+
+    private void explainUnknown(TestResult result) {
+        out.println(
+                "no run had a verdict; the last one was seed " + result.spec().seed() + ":");
+        new Outcome(result).printFindings(out);
     }
 
     private static String runs(Search.Progress progress) {

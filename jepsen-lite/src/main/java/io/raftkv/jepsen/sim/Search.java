@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tests of successive seeds side by side, until one finds a violation or the time is up. An object is for one
@@ -46,6 +47,7 @@ public final class Search {
     private final long begun = System.nanoTime();
     private final List<TestResult> violations = new ArrayList<>();
     private Progress progress = new Progress(Duration.ZERO, 0, 0, 0);
+    private @Nullable TestResult lastUnknown;
     private long nextSeed;
 
     /**
@@ -103,6 +105,11 @@ public final class Search {
         return progress;
     }
 
+    /** The latest run that showed too little for a verdict, if there is one. */
+    public synchronized Optional<TestResult> lastUnknown() {
+        return Optional.ofNullable(lastUnknown);
+    }
+
     private void work() {
         for (Optional<Long> seed = takeSeed(); seed.isPresent(); seed = takeSeed()) {
             try {
@@ -121,6 +128,8 @@ public final class Search {
         progress = progress.and(result, elapsed());
         if (result.isViolated()) {
             violations.add(result);
+        } else if (!result.isGood()) {
+            lastUnknown = result;
         }
         listener.accept(progress);
     }

@@ -1,0 +1,42 @@
+package io.raftkv.jepsen.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.sim.Search;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+
+class SearchRunTest {
+
+    @Test
+    void aSearchWithoutAnyVerdictSaysWhy() throws Exception {
+        var text = new StringWriter();
+        var out = new PrintWriter(text);
+        var run = new SearchRun(out, out, new RunReport(out, out, "sim", null, "", null));
+        var findings = List.of(new TestResult.Finding("test", new Verdict.Unknown("the run was given up")));
+        var hasRun = new AtomicBoolean();
+        LongFunction<TestResult> test = seed -> {
+            hasRun.set(true);
+            return new TestResult(TestSpec.of("register", "kill", 7), Schedule.NONE, new History(List.of()), findings);
+        };
+        var within = Duration.ofMillis(20);
+
+        // On a busy machine, the time can be up before the first run begins.
+        while (!hasRun.get()) {
+            int exitCode = run.search(listener -> new Search(test, 1, within, listener), within, violation -> {});
+            assertThat(exitCode).isEqualTo(JepsenLite.UNKNOWN);
+        }
+
+        assertThat(text.toString()).contains("the last one was seed 7", "unknown: test: the run was given up");
+    }
+}
