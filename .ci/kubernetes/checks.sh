@@ -109,7 +109,7 @@ END
   test -x /opt/raft-kv/kv-server/bin/kv-server -a -e /etc/systemd/system/raft-kv.service
   archive/kv-server/bin/kv-server --config-file=/etc/raft-kv/server.yaml &
   until env $(</etc/raft-kv/backup.env) archive/kv-client/bin/kvctl --command-timeout=1m put "machine$1" up; do sleep 1; done
-  env $(</etc/raft-kv/backup.env) archive/kv-client/bin/kvctl snapshot save "machine$1.db"
+  env $(</etc/raft-kv/backup.env) archive/kv-client/bin/kvctl --command-timeout=5m snapshot save "machine$1.db"
   wait
 }
 export -f machine
