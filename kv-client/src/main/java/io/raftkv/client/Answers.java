@@ -91,7 +91,7 @@ final class Answers {
                         .toList());
     }
 
-    private static Alarm.Type of(AlarmType type) {
+    static Alarm.Type of(AlarmType type) {
         return switch (type) {
             case NOSPACE -> Alarm.Type.NOSPACE;
             case CORRUPT -> Alarm.Type.CORRUPT;

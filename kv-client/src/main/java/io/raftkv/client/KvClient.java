@@ -25,6 +25,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -407,20 +408,33 @@ public final class KvClient implements AutoCloseable {
         return Blocking.join(alarmDisarmAsync());
     }
 
-    /** Like {@link #alarmDisarm}, without blocking. */
+    /** Like {@link #alarmDisarm()}, without blocking. */
     public CompletableFuture<AlarmList> alarmDisarmAsync() {
+        return disarm(any -> true);
+    }
+
+    /** Like {@link #alarmDisarm()}, but only for the alarms of one type. */
+    public AlarmList alarmDisarm(Alarm.Type type) {
+        return Blocking.join(disarm(type::equals));
+    }
+
+    private CompletableFuture<AlarmList> disarm(Predicate<Alarm.Type> isChosen) {
         return listAlarms().thenCompose(active -> {
+            var chosen = active.toBuilder().clearAlarms();
             CompletableFuture<?> cleared = CompletableFuture.completedFuture(null);
             for (var alarm : active.getAlarmsList()) {
-                var request = AlarmRequest.newBuilder()
-                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                        .setMemberID(alarm.getMemberID())
-                        .setAlarmValue(alarm.getAlarmValue())
-                        .build();
-                cleared = cleared.thenCompose(
-                        before -> send(MaintenanceGrpc.getAlarmMethod(), request, Kind.REPEATABLE_WRITE));
+                if (isChosen.test(Answers.of(alarm.getAlarm()))) {
+                    chosen.addAlarms(alarm);
+                    var request = AlarmRequest.newBuilder()
+                            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                            .setMemberID(alarm.getMemberID())
+                            .setAlarmValue(alarm.getAlarmValue())
+                            .build();
+                    cleared = cleared.thenCompose(
+                            before -> send(MaintenanceGrpc.getAlarmMethod(), request, Kind.REPEATABLE_WRITE));
+                }
             }
-            return cleared.thenApply(all -> Answers.of(active));
+            return cleared.thenApply(all -> Answers.of(chosen.build()));
         });
     }
 

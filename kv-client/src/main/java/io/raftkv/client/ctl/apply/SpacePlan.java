@@ -79,13 +79,21 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
             }
         }
         if (hasRoom) {
-            steps.add(Step.decisive("disarm the alarm NOSPACE", client::alarmDisarm));
+            steps.add(Step.decisive("disarm the alarm NOSPACE", () -> client.alarmDisarm(Alarm.Type.NOSPACE)));
         }
     }
 
     /** The quota is a flag of each server, which no request changes. */
     private void planQuota(long quota, List<Step> steps) {
-        for (var state : cluster.states(cluster.list())) {
+        var members = cluster.list();
+        var states = cluster.states(members);
+        for (var member : members) {
+            if (states.stream().noneMatch(state -> state.member().equals(member))) {
+                steps.add(Step.byHand("check the quota of member " + Long.toHexString(member.id())
+                        + ", which does not answer this client"));
+            }
+        }
+        for (var state : states) {
             long present = Math.max(0, state.status().dbSizeQuota());
             if (present != quota) {
                 steps.add(Step.byHand("restart " + state.member().name() + " with --quota-backend-bytes=" + quota

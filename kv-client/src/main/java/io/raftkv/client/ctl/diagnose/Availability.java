@@ -148,6 +148,11 @@ record Availability(Facts facts, Consumer<Finding> findings) {
                     Problem.MEMBER_DOWN,
                     name + " answers the leader, but not this client: " + reason,
                     "check its --advertise-client-urls, its certificate and the firewall, or name it in --endpoints");
+        } else if (hasUnseenLeader()) {
+            report(
+                    Problem.MEMBER_DOWN,
+                    name + " does not answer this client, although the cluster works: " + reason,
+                    "run this command where it can reach the leader, which knows whether the member is down");
         } else {
             report(
                     Problem.MEMBER_DOWN,
@@ -157,6 +162,12 @@ record Availability(Facts facts, Consumer<Finding> findings) {
                                     + ". If its data is lost, start it with --rebuild-from-peers=" + id
                             : "start or restart it; its log shows why it does not run");
         }
+    }
+
+    /** This is the view through a tunnel to one follower. */
+    private boolean hasUnseenLeader() {
+        return facts.servers().stream().anyMatch(Server::servesClients)
+                && facts.servers().stream().noneMatch(server -> server.status().isLeader());
     }
 
     /** Advice about flags and services does not apply to an etcd. */

@@ -70,6 +70,14 @@ class DiagnosisTest {
     }
 
     @Test
+    void aFollowerThatWorksCannotTellThatTheOthersAreDown() {
+        a.isDown = true;
+        b.isDown = true;
+
+        assertThat(findings()).hasSize(2).allMatch(finding -> finding.cause().contains("although the cluster works"));
+    }
+
+    @Test
     void aMemberWithoutALeaderIsDistinguishedFromAClusterWithoutOne() {
         c.leader = 0;
         assertOnly(Problem.NO_LEADER, "c (c) runs, but cannot serve clients");
