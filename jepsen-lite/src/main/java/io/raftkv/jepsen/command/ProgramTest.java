@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -59,12 +60,16 @@ record ProgramTest(RunReport report, boolean printsLogs) {
         var world = NodeWorld.of(line -> {});
         var violations = new ConcurrentHashMap<Long, NodeResult>();
         long end = System.nanoTime() + within.toNanos();
-        BooleanSupplier isOver = () -> !violations.isEmpty() || System.nanoTime() - end > 0;
+        // A search needs one verdict, however slow the machine is.
+        var hasGoodRun = new AtomicBoolean();
+        BooleanSupplier isOver = () -> !violations.isEmpty() || (hasGoodRun.get() && System.nanoTime() - end > 0);
         LongFunction<TestResult> test = seed -> {
             NodeResult done = world.run(Plan.of(draw.test(seed)), isOver);
             printLogs(done);
             if (done.result().isViolated()) {
                 violations.put(seed, done);
+            } else if (done.result().isGood()) {
+                hasGoodRun.set(true);
             }
             return done.result();
         };
