@@ -37,9 +37,7 @@ class GoRaftExampleTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {
-                "REPEATED_VOTE_COUNTS_TWICE", "VOTE_IS_NOT_SAVED"
-            })
+            names = {"REPEATED_VOTE_COUNTS_TWICE", "VOTE_IS_NOT_SAVED"})
     @EnabledIfSystemProperty(named = Example.ALL, matches = "true")
     void mistakeIsFoundWithinTwoMinutesAndItsSeedRepeatsIt(GoRaftMistake mistake) throws Exception {
         ExampleRun search = search(mistake, "");

@@ -56,7 +56,7 @@ public record Enlistment(MemberDirectory directory, MemberChanges changes, Repli
                         ? claim(there.id(), newcomer, roster)
                         : CompletableFuture.completedFuture(new Answer(Outcome.OTHER_MEMBER, there.id(), roster));
             }
-            return changes.replace(newcomer.getPeerUrlsList())
+            return changes.replace(replaced)
                     .thenCompose(added -> claim(added.member().id(), newcomer, added.roster()));
         });
     }

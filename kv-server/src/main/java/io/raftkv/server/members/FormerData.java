@@ -42,7 +42,8 @@ record FormerData(Path dataDir, Kind kind, Path aside) {
     private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS", Locale.ROOT);
     private static final String ANY_TIMESTAMP = "[0-9]".repeat(8) + "-" + "[0-9]".repeat(6) + "-" + "[0-9]".repeat(3);
 
-    private static final List<String> DATA = List.of("raft", "store");
+    /** In the order in which they are moved. After a crash in between, the log shows that there still is former data. */
+    private static final List<String> DATA = List.of("store", "raft");
 
     /**
      * Checks that no server uses the data and that it can be moved, before the cluster is asked for a new id.

@@ -7,6 +7,8 @@ import io.raftkv.server.kv.ReplicatedStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the members of the cluster. Requests are checked against the current members first, to return the error
@@ -114,8 +116,17 @@ public record MemberChanges(
      * @param peerUrls the peer URLs of the member to replace
      */
     public CompletableFuture<Added> replace(List<String> peerUrls) {
+        return replace(roster -> roster.findByPeerUrl(PeerUrls.canonical(peerUrls)));
+    }
+
+    /** The same by id, so that a request that is repeated cannot replace the replacement. */
+    CompletableFuture<Added> replace(long id) {
+        return replace(roster -> roster.find(id));
+    }
+
+    private CompletableFuture<Added> replace(Function<Roster, @Nullable Member> choice) {
         return directory.latest().thenCompose(roster -> {
-            var former = roster.findByPeerUrl(PeerUrls.canonical(peerUrls));
+            var former = choice.apply(roster);
             if (former == null) {
                 throw new MemberException(MemberError.NOT_FOUND);
             }
