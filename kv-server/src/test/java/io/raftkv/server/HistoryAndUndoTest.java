@@ -64,7 +64,7 @@ class HistoryAndUndoTest {
     void historyBeginsWithTheVersionThatACompactionHasKept() {
         put("kept", "discarded");
         long kept = put("kept", "old");
-        long compacted = put("at-compaction", "once");
+        long compacted = put("kept-by-compaction", "once");
         client.compact(compacted);
         long latest = put("kept", "new");
 
@@ -72,7 +72,7 @@ class HistoryAndUndoTest {
 
         assertThat(run.out()).containsExactly(kept + " PUT old", latest + " PUT new");
         assertThat(run.err()).contains("compaction at revision " + compacted);
-        assertThat(kvctl("history", "at-compaction").out()).containsExactly(compacted + " PUT once");
+        assertThat(kvctl("history", "kept-by-compaction").out()).containsExactly(compacted + " PUT once");
     }
 
     @Test
