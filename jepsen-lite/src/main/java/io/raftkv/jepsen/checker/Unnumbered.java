@@ -59,10 +59,10 @@ final class Unnumbered {
             // Stores also compact by themselves, but never beyond the newest revision.
             return !call.function().equals("Range") || call.askedRevision() < store.revision();
         }
-        EtcdStore.Result result = call.executeOn(store);
         return call.isRefused()
-                ? result.answer().equals(call.answer())
-                : result.store().revision() == store.revision();
+                ? store.reasonsToRefuse(call.function(), call.request())
+                        .contains(call.answer().get(EtcdStore.REFUSED))
+                : call.executeOn(store).store().revision() == store.revision();
     }
 
     /** The answers that fit no store up to this one, and cannot fit the next one if {@code maker} makes it. */

@@ -9,9 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's store at one revision, and what each request does to it: a specification without concurrency, disks or
@@ -91,10 +89,10 @@ public record EtcdStore(long revision, SortedMap<String, Pair> pairs) {
      * @throws IllegalArgumentException if there is no such request; the message says what was expected
      */
     public Result execute(String function, EtcdMessage request) {
-        String refusal = refusal(function, request);
-        return refusal == null
+        List<String> reasons = reasonsToRefuse(function, request);
+        return reasons.isEmpty()
                 ? execute(function, request, this)
-                : new Result(this, new Answer().with(REFUSED, refusal).fields);
+                : new Result(this, new Answer().with(REFUSED, reasons.getFirst()).fields);
     }
 
     /**
@@ -138,23 +136,20 @@ public record EtcdStore(long revision, SortedMap<String, Pair> pairs) {
     }
 
     /**
-     * The reason why a request is refused; null if it is executed. A transaction is refused as a whole, and its puts are
-     * checked first.
+     * The reasons to refuse a request, in the order of its operations; none if it is executed. A transaction is refused as
+     * a whole, and a store may name any of them: etcd 3.7 names the first, and etcd 3.5 checks all puts before the reads.
      */
-    private @Nullable String refusal(String function, EtcdMessage request) {
-        if (contains(function, request, this::lacksKey)) {
-            return KEY_NOT_FOUND;
+    public List<String> reasonsToRefuse(String function, EtcdMessage request) {
+        if (function.equals("Txn")) {
+            return chosen(request).stream()
+                    .map(EtcdMessage::only)
+                    .flatMap(only -> reasonsToRefuse(functionOf(only.getKey()), only.getValue()).stream())
+                    .toList();
         }
-        return contains(function, request, this::readsTheFuture) ? FUTURE_REVISION : null;
-    }
-
-    /** Whether a request, or any operation that a transaction would execute, meets a condition. */
-    private boolean contains(String function, EtcdMessage request, BiPredicate<String, EtcdMessage> condition) {
-        return function.equals("Txn")
-                ? chosen(request).stream()
-                        .map(EtcdMessage::only)
-                        .anyMatch(only -> contains(functionOf(only.getKey()), only.getValue(), condition))
-                : condition.test(function, request);
+        if (lacksKey(function, request)) {
+            return List.of(KEY_NOT_FOUND);
+        }
+        return readsTheFuture(function, request) ? List.of(FUTURE_REVISION) : List.of();
     }
 
     private boolean lacksKey(String function, EtcdMessage request) {

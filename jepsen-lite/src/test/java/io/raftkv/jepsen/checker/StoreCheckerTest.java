@@ -30,10 +30,11 @@ class StoreCheckerTest {
 
         assertThat(invalid().explanation())
                 .isEqualTo("""
-                Range of process 1 shows version 1 of a instead of 2 at revision 4; the last change of a was Put of process 0
-                  cannot be: process 1: Range {key=a} (event 6) -> ok %s (event 7)
-                  must be: {count=1, kvs=[{createRevision=2, key=a, modRevision=3, value=y, version=2}]}
-                  because of: process 0: Put %s (event 2) -> ok {revision=3} (event 3)""".formatted(range(4, pair("a", "y", 2, 3, 1)), Map.of("key", "a", "value", "y")));
+                    Range of process 1 shows version 1 of a instead of 2 at revision 4; the last change of a was Put of process 0
+                      cannot be: process 1: Range {key=a} (event 6) -> ok %s (event 7)
+                      must be: {count=1, kvs=[{createRevision=2, key=a, modRevision=3, value=y, version=2}]}
+                      because of: process 0: Put %s (event 2) -> ok {revision=3} (event 3)\
+                    """.formatted(range(4, pair("a", "y", 2, 3, 1)), Map.of("key", "a", "value", "y")));
         assertThat(invalid().kinds()).containsExactly("version");
         assertThat(invalid().events()).containsExactly(2, 3, 6, 7);
     }
@@ -121,6 +122,19 @@ class StoreCheckerTest {
         assertThat(check()).isInstanceOf(Verdict.Valid.class);
 
         recorder.done(0, "Put", KEEPING_A, NO_KEY);
+        assertThat(invalid().kinds()).containsExactly("refused");
+    }
+
+    @Test
+    void transactionWithTwoFaultsMayBeRefusedForEitherButForNoOther() throws UnsuitableEventException {
+        var future = Map.of("requestRange", Map.of("key", "a", "revision", 9L));
+        var both = Map.of("success", List.of(future, Map.of("requestPut", KEEPING_A)));
+        recorder.done(0, "Txn", both, NO_KEY);
+        recorder.done(0, "Txn", both, Map.of("refused", "etcdserver: mvcc: required revision is a future revision"));
+        assertThat(check()).isInstanceOf(Verdict.Valid.class);
+
+        put("a", "x", 2);
+        recorder.done(0, "Txn", both, NO_KEY);
         assertThat(invalid().kinds()).containsExactly("refused");
     }
 

@@ -68,7 +68,11 @@ final class StoreMistakes {
                     "the reads of a nested Txn are not checked before the Txn writes",
                     Trial.DRAWN,
                     1,
-                    ofServer("mvcc.TxnRunner", "checkRanges(nested);", "checkPuts(nested);")),
+                    ofServer(
+                            "mvcc.TxnRunner",
+                            "check(nested.next());",
+                            "{ Plan inner = nested.next(); check(new Plan(true, inner.operations().stream()"
+                                    + ".filter(each -> !each.hasRequestRange()).toList(), inner.nested())); }")),
             // A client that lists keys page by page stops early or gets a wrong count. It reads at the revision of
             // the first page, and other clients delete or create keys meanwhile.
             Mutant.of(
@@ -165,7 +169,8 @@ final class StoreMistakes {
                     ofServer(
                             "mvcc.RevisionWriter",
                             "previous.isAlive() && (request.getIgnoreValue() || showsPrevious)",
-                            "previous.isAlive() && answer.isWanted() && (request.getIgnoreValue() || request.getPrevKv())")),
+                            "previous.isAlive() && answer.isWanted() && (request.getIgnoreValue() ||"
+                                    + " request.getPrevKv())")),
             // A client is told that it still holds a lock that it has lost. It asks with a Txn that has compares and
             // no operations, through a member that lags behind.
             Mutant.of(

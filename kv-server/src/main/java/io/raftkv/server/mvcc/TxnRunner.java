@@ -3,7 +3,6 @@ package io.raftkv.server.mvcc;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
-import io.raftkv.client.proto.etcdserverpb.RequestOp.RequestCase;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.ResponseOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
@@ -49,8 +48,7 @@ public record TxnRunner(Source source, GrowingAnswer answer) {
     /** Executes a Txn. The response has no header. */
     public TxnResponse.Builder run(TxnRequest request) throws KvException {
         var plan = choose(request);
-        checkPuts(plan);
-        checkRanges(plan);
+        check(plan);
         return execute(plan);
     }
 
@@ -70,27 +68,18 @@ public record TxnRunner(Source source, GrowingAnswer answer) {
         return new Plan(succeeded, chosen, nested);
     }
 
-    private void checkPuts(Plan plan) throws KvException {
+    /** Refuses the first impossible operation in the order of the request, as etcd 3.7 does. */
+    private void check(Plan plan) throws KvException {
+        Iterator<Plan> nested = plan.nested().iterator();
         for (RequestOp operation : plan.operations()) {
-            if (operation.hasRequestPut()) {
-                writer().check(operation.getRequestPut());
-            } else if (operation.getRequestCase() == RequestCase.REQUEST_NOT_SET) {
-                throw new KvException(KvError.KEY_NOT_FOUND);
+            switch (operation.getRequestCase()) {
+                case REQUEST_RANGE ->
+                    RangeReader.check(operation.getRequestRange(), source.revision(), source.compactedRevision());
+                case REQUEST_PUT -> writer().check(operation.getRequestPut());
+                case REQUEST_DELETE_RANGE -> {}
+                case REQUEST_TXN -> check(nested.next());
+                case REQUEST_NOT_SET -> throw new KvException(KvError.KEY_NOT_FOUND);
             }
-        }
-        for (Plan nested : plan.nested()) {
-            checkPuts(nested);
-        }
-    }
-
-    private void checkRanges(Plan plan) throws KvException {
-        for (RequestOp operation : plan.operations()) {
-            if (operation.hasRequestRange()) {
-                RangeReader.check(operation.getRequestRange(), source.revision(), source.compactedRevision());
-            }
-        }
-        for (Plan nested : plan.nested()) {
-            checkRanges(nested);
         }
     }
 

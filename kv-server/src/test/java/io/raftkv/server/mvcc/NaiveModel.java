@@ -93,8 +93,7 @@ public final class NaiveModel {
                 case DELETE_RANGE -> delete(request.getDeleteRange());
                 case TXN -> {
                     var before = at(revision);
-                    checkPuts(request.getTxn(), before);
-                    checkRanges(request.getTxn(), before);
+                    checkTxn(request.getTxn(), before);
                     yield txn(request.getTxn(), before);
                 }
                 case COMPACTION -> compact(request.getCompaction());
@@ -228,28 +227,14 @@ public final class NaiveModel {
         return CompactionResponse.newBuilder().setHeader(header()).build();
     }
 
-    private void checkPuts(TxnRequest request, NavigableMap<ByteString, KeyValue> before) throws KvException {
+    private void checkTxn(TxnRequest request, NavigableMap<ByteString, KeyValue> before) throws KvException {
         for (RequestOp op : branch(request, before)) {
             if (op.hasRequestPut()) {
                 checkPut(op.getRequestPut(), before);
-            }
-        }
-        for (RequestOp op : branch(request, before)) {
-            if (op.hasRequestTxn()) {
-                checkPuts(op.getRequestTxn(), before);
-            }
-        }
-    }
-
-    private void checkRanges(TxnRequest request, NavigableMap<ByteString, KeyValue> before) throws KvException {
-        for (RequestOp op : branch(request, before)) {
-            if (op.hasRequestRange()) {
+            } else if (op.hasRequestRange()) {
                 checkRevision(op.getRequestRange().getRevision());
-            }
-        }
-        for (RequestOp op : branch(request, before)) {
-            if (op.hasRequestTxn()) {
-                checkRanges(op.getRequestTxn(), before);
+            } else if (op.hasRequestTxn()) {
+                checkTxn(op.getRequestTxn(), before);
             }
         }
     }

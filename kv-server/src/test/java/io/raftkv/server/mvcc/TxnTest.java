@@ -159,6 +159,18 @@ class TxnTest {
     }
 
     @Test
+    void firstImpossibleOperationInTheOrderOfTheRequestIsNamed() {
+        var future = op(get("a").setRevision(9));
+        var absent = op(put("b", "").setIgnoreValue(true));
+        var leased = op(put("c", "1").setLease(1));
+        assertThatThrownBy(() -> store.txn(txn(future, absent))).hasMessageEndingWith("a future revision");
+        assertThatThrownBy(() -> store.txn(txn(absent, future))).hasMessageEndingWith("key not found");
+        assertThatThrownBy(() -> store.txn(txn(op(txn(future)), absent))).hasMessageEndingWith("a future revision");
+        assertThatThrownBy(() -> store.txn(txn(op(txn(leased)), absent))).hasMessageEndingWith("lease not found");
+        assertThat(store.entries(Space.KEYS)).isZero();
+    }
+
+    @Test
     void impossibleOperationOfTheOtherBranchDoesNotMatter() throws KvException {
         var request = txn(op(put("a", "1"))).addFailure(op(get("a").setRevision(99)));
         assertThat(store.txn(request).getSucceeded()).isTrue();
