@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Member;
+import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.TestServers.Place;
 import io.raftkv.server.config.ServerConfig.Start;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
+import io.raftkv.server.members.PeerClient;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -232,6 +234,39 @@ class AutomaticPlaceTest {
         start(second, Start.AUTO, List.of(first));
 
         awaitReason(second, "only root can change its members");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = SLOW, matches = "true")
+    void aClusterWithUsersRebuildsAMemberByItsIdButDismissesNone() {
+        servers.form(all);
+        var lost = servers.server(third).identity();
+        try (var client = TestServers.client(all)) {
+            client.auth().addUser(new Credentials("root", "secret"));
+            client.auth().grantRole("root", "root");
+            client.auth().enable();
+        }
+        try (var client = TestServers.client(List.of(first))) {
+            await().untilAsserted(
+                            () -> assertThatThrownBy(() -> client.get("a")).hasMessageContaining("user name"));
+        }
+        servers.stop(third);
+        var peers = new PeerClient(new PeerSecurity.Plaintext());
+
+        assertThatThrownBy(() -> peers.dismiss(first.peerUrl(), lost.clusterId(), lost.memberId()))
+                .hasMessageContaining("only root can change its members");
+        var rebuilt = servers.start(third, new Start.Rebuilding(lost.memberId()), all);
+        assertThat(rebuilt.identity().memberId()).isNotEqualTo(lost.memberId());
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = SLOW, matches = "true")
+    void aRequestForAnotherClusterDismissesNoMember() {
+        var member = servers.start(first, Start.AUTO, List.of(first)).identity();
+        var peers = new PeerClient(new PeerSecurity.Plaintext());
+
+        assertThatThrownBy(() -> peers.dismiss(first.peerUrl(), member.clusterId() + 1, member.memberId()))
+                .hasMessageContaining("this server is " + member);
     }
 
     @Test

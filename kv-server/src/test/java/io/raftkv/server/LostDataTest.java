@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ManagedChannelBuilder;
 import io.raftkv.client.Member;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
@@ -15,6 +16,8 @@ import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.Enrolment;
 import io.raftkv.server.members.PeerClient;
+import io.raftkv.server.proto.NewcomerRequest;
+import io.raftkv.server.proto.PeerDiscoveryGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,6 +212,24 @@ class LostDataTest {
         assertThatThrownBy(() -> servers.start(first, new ServerConfig.Start.Rebuilding(id), founders))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("another server is running at " + first.peerUrl());
+
+        // The request of a server with a copy of the flags, which cannot reach that URL and so has noticed nothing.
+        var request = NewcomerRequest.newBuilder()
+                .setName(first.name())
+                .addPeerUrls(first.peerUrl().toString())
+                .setClaim(1)
+                .setReplacedId(id)
+                .build();
+        var other = founders.getLast().peerUrl();
+        var channel = ManagedChannelBuilder.forAddress(other.host(), other.port())
+                .usePlaintext()
+                .build();
+        try {
+            assertThatThrownBy(() -> PeerDiscoveryGrpc.newBlockingStub(channel).replace(request))
+                    .hasMessageContaining("member " + Long.toHexString(id) + " is still running");
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Test

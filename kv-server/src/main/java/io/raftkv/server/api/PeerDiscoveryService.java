@@ -160,7 +160,12 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
 
     @Override
     public void replace(NewcomerRequest request, StreamObserver<NewcomerAnswer> observer) {
-        enlist(enlistment -> enlistment.replace(request, request.getReplacedId()), observer);
+        var open = admission;
+        if (open == null) {
+            refuse(observer);
+            return;
+        }
+        enlist(enlistment -> open.replace(request), observer);
     }
 
     @Override

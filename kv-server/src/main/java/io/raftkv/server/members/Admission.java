@@ -7,15 +7,19 @@ import io.raftkv.server.proto.DismissRequest;
 import io.raftkv.server.proto.NewcomerRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the members at the request of other servers, without an operator. A new server must have the cluster's token
- * and a name that fits, and this member must reach it at its peer URL. With TLS, that also proves that the server has a
- * certificate for this URL.
+ * Changes the members at the request of other servers. A new server that no operator has announced must have the
+ * cluster's token and a name that fits, and this member must reach it at its peer URL. With TLS, that also proves that
+ * the server has a certificate for this URL.
+ *
+ * <p>These checks prevent mistakes. They are no protection, because the peer port also accepts Raft's messages from
+ * everybody who can connect to it.
  *
  * <p>Safe for use by any thread; nothing blocks. The futures fail like those of {@link MemberChanges}, or with a {@link
  * RefusedException}.
@@ -26,6 +30,9 @@ public final class Admission {
 
     /** Each check of a peer URL takes a thread and a connection. */
     private static final int MAX_CHECKS = 8;
+
+    private static final Executor NEW_THREAD =
+            task -> Thread.ofVirtual().name("admission").start(task);
 
     /** A request was refused. The message is for the operator of the server that sent it. */
     public static final class RefusedException extends RuntimeException {
@@ -63,14 +70,32 @@ public final class Admission {
 
     /** Tells a new server which member it is, after adding or replacing that member if the server asks for it. */
     public CompletableFuture<Enlistment.Answer> admit(NewcomerRequest newcomer) {
-        return CompletableFuture.runAsync(
-                        () -> check(newcomer),
-                        task -> Thread.ofVirtual().name("admission").start(task))
+        return CompletableFuture.runAsync(() -> check(newcomer), NEW_THREAD)
                 .thenCompose(checked -> enlistment.directory().latest())
                 .thenCompose(roster -> enlist(newcomer, roster));
     }
 
-    /** Removes a member. */
+    /**
+     * Replaces the member whose id an operator has given to a new server, unless that member still runs. This is how a
+     * damaged member is repaired in every cluster, so it needs neither the token nor {@link #requireTrust}.
+     */
+    public CompletableFuture<Enlistment.Answer> replace(NewcomerRequest newcomer) {
+        long replaced = newcomer.getReplacedId();
+        return enlistment
+                .directory()
+                .latest()
+                .thenAcceptAsync(
+                        roster -> {
+                            var there = roster.findByPeerUrl(PeerUrls.canonical(newcomer.getPeerUrlsList()));
+                            if (there != null && there.id() == replaced) {
+                                limited(() -> requireStopped(there));
+                            }
+                        },
+                        NEW_THREAD)
+                .thenCompose(checked -> enlistment.replace(newcomer, replaced));
+    }
+
+    /** Removes a member. The id of the cluster shows which cluster is meant, so the request needs no token. */
     public CompletableFuture<Roster> dismiss(DismissRequest request) {
         return CompletableFuture.completedFuture(request).thenCompose(unchecked -> {
             requireTrust();
@@ -94,22 +119,43 @@ public final class Admission {
         if (newcomer.getAdds() || newcomer.getReplacedId() != 0) {
             requireTrust();
         }
+        limited(() -> requireAt(urls.getFirst(), newcomer));
+    }
+
+    private void limited(Runnable check) {
         if (!checks.tryAcquire()) {
             throw new RefusedException("too many servers ask to be admitted at the same time");
         }
         try {
-            if (peers.candidate(Url.parse("peer URL", urls.getFirst())).getId() != Candidate.idOf(newcomer)) {
-                throw new RefusedException("the peer URL " + urls.getFirst() + " leads to another server");
-            }
-        } catch (PeerClient.NoAnswerException silent) {
-            throw new RefusedException("the new server does not answer at its peer URL " + urls.getFirst() + " ("
-                    + silent.getMessage() + "); check its address and its certificate");
+            check.run();
         } finally {
             checks.release();
         }
     }
 
-    /** The peer port must not become a way around the rights of users, unless the operator has asked for it. */
+    private void requireAt(String url, NewcomerRequest newcomer) {
+        try {
+            if (peers.candidate(Url.parse("peer URL", url)).getId() != Candidate.idOf(newcomer)) {
+                throw new RefusedException("the peer URL " + url + " leads to another server");
+            }
+        } catch (PeerClient.NoAnswerException silent) {
+            throw new RefusedException("the new server does not answer at its peer URL " + url + " ("
+                    + silent.getMessage() + "); check its address and its certificate");
+        }
+    }
+
+    /** The new server has checked this, too, but the member may be out of its reach. */
+    private void requireStopped(Member member) {
+        var urls = member.peerUrls().stream()
+                .map(url -> Url.parse("peer URL", url))
+                .toList();
+        if (peers.survey(urls).values().stream().anyMatch(answer -> answer.getMemberId() == member.id())) {
+            throw new RefusedException("member " + member.hexId() + " is still running at "
+                    + PeerUrls.join(member.peerUrls()) + "; stop it before rebuilding it");
+        }
+    }
+
+    /** Where only root may change the members, no tool or server does so unless the operator has allowed it. */
     private void requireTrust() {
         boolean knowsPeers = config.peerSecurity() instanceof PeerSecurity.Tls tls
                 && tls.clientAuth() == PeerSecurity.ClientAuth.REQUIRED;
