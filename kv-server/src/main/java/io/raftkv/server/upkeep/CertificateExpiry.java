@@ -14,13 +14,15 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Warns once a day if a certificate of this server expires soon, has expired or is not valid yet, and provides metrics
- * of the times at which they expire. The files are read each time, because they may have been renewed.
+ * of when they are valid. The files are read each time, because they may have been renewed.
  */
 public final class CertificateExpiry {
 
@@ -76,10 +78,15 @@ public final class CertificateExpiry {
         return new Own(port, new PemFile(certificateFlag.name(), certificate), new PemFile(keyFlag.name(), privateKey));
     }
 
-    /** Registers a gauge for each certificate. */
+    /** Registers two gauges for each certificate. */
     public void register(MeterRegistry registry) {
         for (var own : certificates) {
-            Gauge.builder("raftkv.certificate.expiry.timestamp", () -> expiry(own))
+            Gauge.builder("raftkv.certificate.start.timestamp", () -> seconds(own, X509Certificate::getNotBefore))
+                    .description("When the server's certificate becomes valid, in seconds since 1970")
+                    .baseUnit("seconds")
+                    .tag("port", own.port())
+                    .register(registry);
+            Gauge.builder("raftkv.certificate.expiry.timestamp", () -> seconds(own, X509Certificate::getNotAfter))
                     .description("When the server's certificate expires, in seconds since 1970")
                     .baseUnit("seconds")
                     .tag("port", own.port())
@@ -87,11 +94,11 @@ public final class CertificateExpiry {
         }
     }
 
-    private static double expiry(Own own) {
+    private static double seconds(Own own, Function<X509Certificate, Date> time) {
         try {
-            return own.certificate().getNotAfter().toInstant().getEpochSecond();
+            return time.apply(own.certificate()).toInstant().getEpochSecond();
         } catch (IllegalArgumentException unusable) {
-            LOG.debug("could not read when a certificate expires reason=\"{}\"", unusable.getMessage());
+            LOG.debug("could not read when a certificate is valid reason=\"{}\"", unusable.getMessage());
             return Double.NaN;
         }
     }

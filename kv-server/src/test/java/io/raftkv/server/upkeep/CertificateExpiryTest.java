@@ -35,6 +35,8 @@ class CertificateExpiryTest {
                 .gauge();
         double tomorrow = Instant.now().plus(Duration.ofDays(1)).getEpochSecond();
         assertThat(gauge.value()).isBetween(tomorrow - 600, tomorrow + 1);
+        assertThat(registry.get("raftkv.certificate.start.timestamp").gauge().value())
+                .isLessThanOrEqualTo(Instant.now().getEpochSecond());
 
         certificate(Duration.ofDays(30)).write(file, key);
         assertThat(gauge.value()).isGreaterThan(tomorrow + Duration.ofDays(28).toSeconds());

@@ -24,10 +24,18 @@ record Certificates(Facts facts, Consumer<Finding> findings) {
         for (var server : facts.servers()) {
             var shown = facts.certificates().get(server.endpoint());
             for (var file : server.metrics().all("raftkv_certificate_expiry_timestamp_seconds")) {
-                var until = Instant.ofEpochMilli((long) (file.value() * 1000));
-                checkExpiry(facts.name(server), file.label("port"), until, shown == null ? SOON : soon(shown));
+                var port = file.label("port");
+                var until = time(file.value());
+                double from = server.metrics().where("port", port).value("raftkv_certificate_start_timestamp_seconds");
+                // Older servers do not tell the start. Their certificate for clients is the best guess at the lifetime.
+                var validity = Double.isNaN(from) ? shown : new Facts.Validity(time(from), until);
+                checkExpiry(facts.name(server), port, until, validity == null ? SOON : soon(validity));
             }
         }
+    }
+
+    private static Instant time(double seconds) {
+        return Instant.ofEpochMilli((long) (seconds * 1000));
     }
 
     /** Programs renew short-lived certificates when a third of the time is left. */

@@ -183,6 +183,19 @@ class DiagnosisTest {
     }
 
     @Test
+    void aPeerCertificateIsJudgedByItsOwnLifetime() {
+        var peer = "raftkv_certificate_expiry_timestamp_seconds{port=\"peer\"} "
+                + NOW.plus(Duration.ofDays(1)).getEpochSecond()
+                + "\nraftkv_certificate_start_timestamp_seconds{port=\"peer\"} ";
+        c.metrics = peer + NOW.minus(Duration.ofDays(1)).getEpochSecond();
+        assertThat(findings()).isEmpty();
+
+        certificates.put(c.endpoint(), new Facts.Validity(NOW, NOW.plus(Duration.ofDays(1))));
+        c.metrics = peer + NOW.minus(Duration.ofDays(365)).getEpochSecond();
+        assertOnly(Problem.CERTIFICATE_EXPIRES, "shows to other members expires on 2030-01-02");
+    }
+
+    @Test
     void theWrongClockIsTheOneThatDiffersFromMostOthers() {
         var offset = "raftkv_peer_clock_offset_seconds{peer=\"%s\"} %s\n";
         a.metrics = offset.formatted("c", 30) + offset.formatted("b", 0);
