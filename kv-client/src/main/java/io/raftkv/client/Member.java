@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A member of the cluster.
@@ -25,5 +26,14 @@ public record Member(long id, String name, List<String> peerUrls, List<String> c
     public Member {
         peerUrls = List.copyOf(peerUrls);
         clientUrls = List.copyOf(clientUrls);
+    }
+
+    /** Its first client URL; empty if it has not announced one that this client can use. */
+    public Optional<Endpoint> endpoint() {
+        try {
+            return clientUrls.stream().findFirst().map(Endpoint::parse);
+        } catch (IllegalArgumentException unusable) {
+            return Optional.empty();
+        }
     }
 }

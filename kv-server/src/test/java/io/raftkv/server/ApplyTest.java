@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannelBuilder;
+import io.raftkv.client.Alarm;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.Get;
@@ -15,7 +17,11 @@ import io.raftkv.client.Member;
 import io.raftkv.client.Permission;
 import io.raftkv.client.Put;
 import io.raftkv.client.RequestRefusedException;
+import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.client.ctl.apply.ApplyCommand;
+import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
+import io.raftkv.client.proto.etcdserverpb.AlarmType;
+import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
 import java.io.IOException;
@@ -25,11 +31,14 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +65,7 @@ class ApplyTest {
     private Endpoint given = first.endpoint();
     private UnaryOperator<List<Endpoint>> network = UnaryOperator.identity();
     private Credentials operator;
+    private Runnable onLine = () -> {};
 
     @BeforeEach
     void start() {
@@ -82,14 +92,14 @@ class ApplyTest {
         client.auth().grantRole("web", "old");
         Files.writeString(directory.resolve("secret"), "s3cret\r\n");
         String file = """
-                auth: true
-                roles:
-                  - name: app
-                    permissions: [{type: read, prefix: /app/}, {type: write, key: /log}]
-                users:
-                  - {name: root, password-file: secret}
-                  - {name: web, roles: [app]}
-                """;
+            auth: true
+            roles:
+              - name: app
+                permissions: [{type: read, prefix: /app/}, {type: write, key: /log}]
+            users:
+              - {name: root, password-file: secret}
+              - {name: web, roles: [app]}
+            """;
 
         killsAfterEachChange = true;
         for (int runs = 0; runs < 20 && apply(file) == KILLED; runs++) {
@@ -226,6 +236,110 @@ class ApplyTest {
         client.put("k", "fits");
     }
 
+    @Test
+    void alarmOfDifferentDataIsNeverDisarmed() {
+        long id = servers.server(first).identity().memberId();
+        raise(AlarmType.NOSPACE, id);
+        raise(AlarmType.CORRUPT, id);
+
+        assertThat(apply("alarms: none")).isEqualTo(1);
+        assertThat(lines.getLast()).contains("has the alarm CORRUPT");
+        assertThat(client.alarmList().alarms()).hasSize(2);
+
+        // What apply sends if the second alarm is raised after it has made its plan.
+        client.alarmDisarm(Alarm.Type.NOSPACE);
+        assertThat(client.alarmList().alarms()).extracting(Alarm::type).containsExactly(Alarm.Type.CORRUPT);
+    }
+
+    @Test
+    void neitherTheQuotaNorTheRoomOfASilentMemberIsGuessed() {
+        var url = TestServers.place("n2").peerUrl().toString();
+        long silent =
+                client.memberAdd(List.of(url), Member.Role.LEARNER).member().id();
+        raise(AlarmType.NOSPACE, silent);
+
+        assertThat(apply("quota-backend-bytes: " + QUOTA)).isEqualTo(1);
+        assertThat(lines.getLast()).contains("check the quota of member", "does not answer");
+        assertThat(apply("alarms: none")).isEqualTo(1);
+        assertThat(lines.getLast()).contains("NOSPACE stays", "does not answer");
+        assertThat(client.alarmList().alarms()).hasSize(1);
+
+        client.memberRemove(silent);
+        assertThat(apply("alarms: none")).as("%s", lines).isZero();
+    }
+
+    @Test
+    void rootWithOnlyACertificateMayBeDeclaredButIsNotLockedOut() throws IOException {
+        String file = "{auth: true, users: [{name: root}, {name: admin, password-file: secret, roles: [root]}]}";
+        Files.writeString(directory.resolve("secret"), "s3cret");
+
+        assertThat(apply(file)).isEqualTo(1);
+        assertThat(lines.getLast()).contains("by hand", "kvctl auth enable");
+        assertThat(client.auth().status().enabled()).isFalse();
+
+        client.auth().enable();
+        operator = new Credentials("admin", "s3cret");
+        assertThat(apply(file)).as("%s", lines).isZero();
+    }
+
+    @Test
+    void diffPrintsThePlanAndEndsWithOneUntilItIsApplied() {
+        var file = write("roles: [{name: app}]");
+        Function<String, KvctlRun> kvctl = command -> KvctlRun.of(
+                List.of(command, "-f", file.toString(), "--endpoints=" + first.endpoint(), "--command-timeout=1m"));
+
+        assertThat(kvctl.apply("diff")).isEqualTo(new KvctlRun(1, List.of("add role app"), ""));
+        assertThat(kvctl.apply("apply"))
+                .isEqualTo(new KvctlRun(0, List.of("add role app", "as declared after 1 change"), ""));
+        assertThat(kvctl.apply("diff")).isEqualTo(new KvctlRun(0, List.of(), ""));
+    }
+
+    /** Each reaction runs on the command's thread, so the file is in a known state in each round. */
+    @Test
+    void watchCorrectsTheClusterAndIgnoresHalfAFile() {
+        var reactions = new ArrayDeque<Runnable>(List.of(
+                () -> {},
+                () -> client.auth().deleteRole("a"),
+                () -> write("roles: ["),
+                () -> write("roles: []"),
+                () -> write("roles: [{name: a}, {name: b}]")));
+        onLine = () -> {
+            if (lines.getLast().endsWith("add role b")) {
+                throw new CancellationException();
+            }
+            Objects.requireNonNullElse(reactions.poll(), () -> {}).run();
+        };
+
+        assertThat(apply("roles: [{name: a}]", "--watch", "--interval=0.001s")).isEqualTo(KILLED);
+
+        assertThat(lines)
+                .map(line -> line.replaceFirst("^\\S+Z ", "").replaceFirst(".*(not valid YAML).*", "$1"))
+                .containsExactly(
+                        "add role a",
+                        "as declared",
+                        "add role a",
+                        "not valid YAML",
+                        "the file has changed",
+                        "add role b");
+    }
+
+    private void raise(AlarmType type, long member) {
+        var channel = ManagedChannelBuilder.forAddress(
+                        first.clientUrl().host(), first.clientUrl().port())
+                .usePlaintext()
+                .build();
+        try {
+            var unused = MaintenanceGrpc.newBlockingStub(channel)
+                    .alarm(AlarmRequest.newBuilder()
+                            .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                            .setMemberID(member)
+                            .setAlarm(type)
+                            .build());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
     private static String members(TestServers.Place... places) {
         return Stream.of(places)
                 .map(place -> "  - {name: " + place.name() + ", peer-urls: ['" + place.peerUrl() + "']}\n")
@@ -236,13 +350,16 @@ class ApplyTest {
         return KvClientConfig.of(List.of(first.endpoint())).requestTimeout(Duration.ofMinutes(1));
     }
 
-    private int apply(String declaration, String... flags) {
-        Path file = directory.resolve("cluster.yaml");
+    private Path write(String declaration) {
         try {
-            Files.writeString(file, declaration);
+            return Files.writeString(directory.resolve("cluster.yaml"), declaration);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
+    }
+
+    private int apply(String declaration, String... flags) {
+        Path file = write(declaration);
         var command = new ApplyCommand(
                 () -> List.of(given),
                 (endpoints, user) -> {
@@ -255,6 +372,7 @@ class ApplyTest {
             @Override
             public void println(String line) {
                 lines.add(line);
+                onLine.run();
                 if (killsAfterEachChange && !line.matches("nothing to do|kvctl .*")) {
                     throw new CancellationException();
                 }

@@ -47,7 +47,12 @@ final class AuthPlan {
         if (isEnabled && Boolean.FALSE.equals(declared.auth())) {
             steps.add(Step.decisive("disable authentication", auth::disable));
         } else if (!isEnabled && Boolean.TRUE.equals(declared.auth())) {
-            steps.add(Step.decisive("enable authentication", () -> enable(declared, auth)));
+            // No request tells whether the servers will accept a certificate in place of a password.
+            steps.add(
+                    users != null && declared.rootLogin() == null
+                            ? Step.byHand("root has no password-file; add one, or run 'kvctl auth enable' if the"
+                                    + " servers have --client-cert-auth and you have a certificate for root")
+                            : Step.decisive("enable authentication", () -> enable(declared, auth)));
         }
         return steps;
     }

@@ -60,8 +60,8 @@ record DeclarationFile(Path directory) {
                 file.optional("quota-backend-bytes", quota -> quota.number(0)),
                 file.optional("keep-revisions", kept -> kept.number(1)),
                 file.optional("alarms", DeclarationFile::none) != null);
-        if (Boolean.TRUE.equals(auth) && users != null && declared.rootLogin() == null) {
-            throw file.required("auth").wrong("needs a user named root with a password-file, or nobody could log in");
+        if (Boolean.TRUE.equals(auth) && users != null && !users.containsKey(ROOT)) {
+            throw file.required("auth").wrong("needs a user named root, or nobody could log in");
         }
         return declared;
     }

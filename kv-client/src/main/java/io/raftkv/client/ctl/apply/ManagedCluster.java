@@ -101,7 +101,7 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
     /** Leaves out the members that do not answer. */
     List<State> states(List<Member> members) {
         return members.stream()
-                .flatMap(member -> endpointOf(member).map(at -> state(member, at)))
+                .flatMap(member -> member.endpoint().stream().map(at -> state(member, at)))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -118,14 +118,6 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
     void defragment(State member) {
         try (var direct = connector.connect(List.of(member.endpoint()), login)) {
             direct.defragment(member.endpoint());
-        }
-    }
-
-    private static Stream<Endpoint> endpointOf(Member member) {
-        try {
-            return member.clientUrls().stream().findFirst().map(Endpoint::parse).stream();
-        } catch (IllegalArgumentException unusable) {
-            return Stream.empty();
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.client.ctl.apply;
 import io.raftkv.client.Alarm;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
+import io.raftkv.client.Member;
 import io.raftkv.client.RequestRefusedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,8 +66,17 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
         if (alarms.isEmpty() || !others.isEmpty()) {
             return;
         }
+        var members = cluster.list();
+        var states = cluster.states(members);
         boolean hasRoom = true;
-        for (var state : cluster.states(cluster.list())) {
+        for (var member : silent(members, states)) {
+            if (alarms.stream().anyMatch(alarm -> alarm.memberId() == member.id())) {
+                hasRoom = false;
+                steps.add(Step.byHand("the alarm NOSPACE stays while member " + Long.toHexString(member.id())
+                        + " does not answer this client; if it has room or is down, run 'kvctl alarm disarm'"));
+            }
+        }
+        for (var state : states) {
             var status = state.status();
             if (status.dbSizeQuota() > 0 && status.dbSize() >= status.dbSizeQuota()) {
                 hasRoom = false;
@@ -87,11 +97,9 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
     private void planQuota(long quota, List<Step> steps) {
         var members = cluster.list();
         var states = cluster.states(members);
-        for (var member : members) {
-            if (states.stream().noneMatch(state -> state.member().equals(member))) {
-                steps.add(Step.byHand("check the quota of member " + Long.toHexString(member.id())
-                        + ", which does not answer this client"));
-            }
+        for (var member : silent(members, states)) {
+            steps.add(Step.byHand("check the quota of member " + Long.toHexString(member.id())
+                    + ", which does not answer this client"));
         }
         for (var state : states) {
             long present = Math.max(0, state.status().dbSizeQuota());
@@ -100,5 +108,12 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
                         + "; it has " + present));
             }
         }
+    }
+
+    private static List<Member> silent(List<Member> members, List<ManagedCluster.State> states) {
+        return members.stream()
+                .filter(member ->
+                        states.stream().noneMatch(state -> state.member().equals(member)))
+                .toList();
     }
 }

@@ -6,7 +6,6 @@ import io.raftkv.client.Member;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * All that is known about a cluster.
@@ -43,18 +42,9 @@ record Facts(
     /** When a certificate is valid. */
     record Validity(Instant from, Instant until) {}
 
-    /** The first client URL of a member; empty if it has not announced one that a client can use. */
-    static Optional<Endpoint> endpointOf(Member member) {
-        try {
-            return member.clientUrls().stream().findFirst().map(Endpoint::parse);
-        } catch (IllegalArgumentException unusable) {
-            return Optional.empty();
-        }
-    }
-
     /** Ignores the scheme, which users may leave out. */
     static boolean isAt(Member member, Endpoint endpoint) {
-        return endpointOf(member)
+        return member.endpoint()
                 .filter(own -> own.host().equals(endpoint.host()) && own.port() == endpoint.port())
                 .isPresent();
     }

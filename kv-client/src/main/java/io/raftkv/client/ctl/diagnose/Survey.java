@@ -59,7 +59,7 @@ public final class Survey {
             long cluster = commonCluster();
             visit(members(cluster).stream()
                     .filter(member -> visits.stream().noneMatch(visit -> visit.hasReached(member, cluster)))
-                    .flatMap(member -> Facts.endpointOf(member).stream())
+                    .flatMap(member -> member.endpoint().stream())
                     .toList());
             if (!answering(cluster).isEmpty()) {
                 Thread.sleep(interval);

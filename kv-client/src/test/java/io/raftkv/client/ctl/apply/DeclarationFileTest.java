@@ -18,21 +18,21 @@ class DeclarationFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            `# only a comment`                                     | declares nothing
-            users:                                                 | line 1: users must be a list; write []
-            user: []                                               | has no field 'user', only members,
-            {auth: true, auth: false}                              | has auth twice
-            users: [{name: a}, {name: a}]                          | name 'a' occurs twice
-            users: [{name: \u201Ca\u201D}]                         | curly quotation mark
-            users: [{name: a, password-file: absent}]              | absent does not exist
-            {auth: true, users: [{name: root}]}                    | nobody could log in
-            {roles: [], users: [{name: a, roles: [b]}]}            | the role 'b', which the file does not declare
-            roles: [{name: a, permissions: [{type: read}]}]        | needs one of key,
-            members: [{name: a, peer-urls: ['a:2380']}]            | must be a URL such as
-            members: []                                            | needs a member that is not a learner
-            quota-backend-bytes: 8GiB                              | without a unit
-            users: [                                               | not valid YAML
-            """)
+        `# only a comment`                                     | declares nothing
+        users:                                                 | line 1: users must be a list; write []
+        user: []                                               | has no field 'user', only members,
+        {auth: true, auth: false}                              | has auth twice
+        users: [{name: a}, {name: a}]                          | name 'a' occurs twice
+        users: [{name: \u201Ca\u201D}]                         | curly quotation mark
+        users: [{name: a, password-file: absent}]              | absent does not exist
+        {auth: true, users: [{name: ann}]}                     | nobody could log in
+        {roles: [], users: [{name: a, roles: [b]}]}            | the role 'b', which the file does not declare
+        roles: [{name: a, permissions: [{type: read}]}]        | needs one of key,
+        members: [{name: a, peer-urls: ['a:2380']}]            | must be a URL such as
+        members: []                                            | needs a member that is not a learner
+        quota-backend-bytes: 8GiB                              | without a unit
+        users: [                                               | not valid YAML
+        """)
     void mistakeIsNamedInOneLine(String text, String expected) {
         assertThatThrownBy(() -> new DeclarationFile(directory).parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
