@@ -25,7 +25,7 @@ record Contradiction(
     String explanation() {
         var lines = new StringBuilder(text).append("\n  cannot be: ").append(Explanations.of(call.operation()));
         if (right != null) {
-            lines.append("\n  must be: ").append(Explanations.cut(right.toString()));
+            lines.append("\n  must be: ").append(Explanations.cut(call.operation(), right.toString()));
         }
         if (because != null) {
             lines.append("\n  because of: ").append(Explanations.of(because.operation()));

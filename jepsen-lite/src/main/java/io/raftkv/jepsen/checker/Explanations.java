@@ -5,14 +5,20 @@ import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Register;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** Describes operations and violations in words. */
 final class Explanations {
     private static final int LONGEST = 200;
+
+    /** Any operation of a transaction can be the one that matters. */
+    private static final int LONGEST_TRANSACTION = 10_000;
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
@@ -42,20 +48,31 @@ final class Explanations {
         if (invocation.key() != null) {
             text.append(" of key ").append(invocation.key());
         }
-        if (invocation.value() != null) {
-            text.append(' ').append(cut(Register.print(invocation.value())));
-        }
         Event completion = operation.completion();
+        Object answer = completion != null && completion.type() == EventType.OK ? completion.value() : null;
+        if (invocation.value() != null) {
+            text.append(' ').append(cut(operation, Register.print(executed(invocation.value(), answer))));
+        }
         text.append(" (event ").append(operation.invokedAt()).append(") -> ");
         if (completion == null) {
             return text.append("never ended").toString();
         }
         text.append(completion.type().text());
         if (completion.type() == EventType.OK) {
-            text.append(' ').append(completion.value() == null ? "null" : cut(Register.print(completion.value())));
+            text.append(' ').append(answer == null ? "null" : cut(operation, Register.print(answer)));
             text.append(" (event ").append(operation.completedAt()).append(')');
         }
         return text.toString();
+    }
+
+    /** A request without the branch of a transaction that its answer shows was not executed. */
+    private static Object executed(Object request, @Nullable Object answer) {
+        if (request instanceof Map<?, ?> fields && answer instanceof Map<?, ?> told && told.containsKey("responses")) {
+            var shorter = new LinkedHashMap<Object, Object>(fields);
+            shorter.replace(Boolean.TRUE.equals(told.get("succeeded")) ? "failure" : "success", "(not executed)");
+            return shorter;
+        }
+        return request;
     }
 
     /** A violation of one kind, with the operations that prove it. */
@@ -81,11 +98,20 @@ final class Explanations {
 
     /** The beginning and the end of a long text. Long states mostly differ at the end. */
     static String cut(String whole) {
+        return cut(whole, LONGEST);
+    }
+
+    /** The same for the request or the answer of an operation. */
+    static String cut(Operation operation, String whole) {
+        return cut(whole, operation.invocation().function().equalsIgnoreCase("txn") ? LONGEST_TRANSACTION : LONGEST);
+    }
+
+    private static String cut(String whole, int longest) {
         // The first key of etcd is a zero byte, and other control characters could give orders to a terminal.
         String text = CONTROL.matcher(whole.replace("\0", "\\0"))
                 .replaceAll(found -> "\\\\u%04X".formatted((int) found.group().charAt(0)));
-        return text.length() <= LONGEST
+        return text.length() <= longest
                 ? text
-                : text.substring(0, LONGEST / 2) + " ... " + text.substring(text.length() - LONGEST / 2);
+                : text.substring(0, longest / 2) + " ... " + text.substring(text.length() - longest / 2);
     }
 }

@@ -172,7 +172,8 @@ public final class Nemeses {
                     "client-slow-link",
                     "requests and answers take up to 3 s longer, so some arrive after the timeout",
                     (random, victims) ->
-                            clientLinks(random, Duration.ofMillis(random.nextLong(50, 3_000)), random.nextInt(10))));
+                            clientLinks(random, Duration.ofMillis(random.nextLong(50, 3_000)), random.nextInt(10))),
+            new ShortReigns());
 
     private Nemeses() {}
 

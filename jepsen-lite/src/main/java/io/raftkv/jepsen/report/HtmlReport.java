@@ -71,6 +71,7 @@ public final class HtmlReport {
         header();
         html.open("main");
         findings();
+        versions();
         if (run.flaw().isEmpty()) {
             plots();
             timeline();
@@ -108,13 +109,16 @@ public final class HtmlReport {
         if (!input.recording().isEmpty()) {
             html.open("p", "id", "servers")
                     .element("a", "Step through what the servers did", "href", SERVERS_PAGE)
-                    .text(
-                            ", forwards and backwards, with the rules and the code that they applied. The page is the file "
-                                    + SERVERS_PAGE + " beside this one, and needs no server.")
+                    .text(", forwards and backwards, with the rules and the code that they applied. The page is the"
+                            + " file "
+                            + SERVERS_PAGE + " beside this one, and needs no server.")
                     .close();
         }
         html.open("nav", "aria-label", "Sections").open("ul");
         link("findings", "Findings");
+        if (!input.versions().isEmpty()) {
+            link("versions", "Versions");
+        }
         if (run.flaw().isEmpty()) {
             link("rate", "Rate");
             link("latency", "Latency");
@@ -190,6 +194,15 @@ public final class HtmlReport {
             html.close();
         }
         html.close();
+    }
+
+    private void versions() {
+        if (!input.versions().isEmpty()) {
+            section("versions", "The key on each member");
+            html.element("p", "What the stores held when the violation was seen. Marked ⚠: the members differ.");
+            StoreMistake.table(html, input.versions());
+            html.close();
+        }
     }
 
     private List<Finding> worstFirst() {
@@ -288,10 +301,9 @@ public final class HtmlReport {
         html.open("figure");
         enlargement.draw(html);
         html.open("figcaption")
-                .text(
-                        "Time goes down. Each beginning and each end has a row of its own: the order counts, distances mean nothing."
-                                + " Shown: "
-                                + enlargement.selection() + ". Marked ⚠: at fault.");
+                .text("Time goes down. Each beginning and each end has a row of its own: the order counts, distances"
+                        + " mean nothing. Shown: "
+                        + enlargement.selection() + ". Marked ⚠: at fault.");
         Outcomes.legend(html);
         html.close().close();
         enlargement.table(html);
@@ -302,7 +314,8 @@ public final class HtmlReport {
         if (run.isTimed() && !run.calls().isEmpty()) {
             html.element(
                     "p",
-                    "An operation counts for the phase in which it began. The gap is the longest time within the phase in which no operation ended well.");
+                    "An operation counts for the phase in which it began. The gap is the longest time within the phase"
+                            + " in which no operation ended well.");
             Tables.phases(html, run);
         } else {
             canPlot();

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.report;
 
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.workload.KeyVersions;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Objects;
  * @param messageDiagram the messages between the servers; {@link MessageDiagram#NONE} if they are unknown
  * @param recording what the servers did, from {@link ServerRecording}; empty if it is unknown
  * @param logs what programs have logged, by their names
+ * @param versions of the key about which a store was wrong; {@link KeyVersions#NONE} if there is none
  */
 public record ReportInput(
         String title,
@@ -32,7 +34,32 @@ public record ReportInput(
         History history,
         MessageDiagram messageDiagram,
         String recording,
-        Map<String, String> logs) {
+        Map<String, String> logs,
+        KeyVersions versions) {
+
+    /** Creates an input without versions. */
+    public ReportInput(
+            String title,
+            List<Finding> findings,
+            Map<String, String> configuration,
+            String reproduction,
+            Map<String, String> furtherCommands,
+            History history,
+            MessageDiagram messageDiagram,
+            String recording,
+            Map<String, String> logs) {
+        this(
+                title,
+                findings,
+                configuration,
+                reproduction,
+                furtherCommands,
+                history,
+                messageDiagram,
+                recording,
+                logs,
+                KeyVersions.NONE);
+    }
 
     /** Creates an input without logs. */
     public ReportInput(

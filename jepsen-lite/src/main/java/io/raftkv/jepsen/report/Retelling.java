@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.report;
 
+import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.sim.Trace;
 import java.util.List;
@@ -27,6 +28,15 @@ public interface Retelling {
      */
     default String recording(long from, long to, Recording.Heading heading, List<Trace.Event> notes) {
         return "";
+    }
+
+    /**
+     * The versions of the key that the explanation of a violation names; none if the stores are unknown.
+     *
+     * @param time nanoseconds since the start of the run; may be after its end
+     */
+    default KeyVersions versions(String explanation, long time) {
+        return KeyVersions.NONE;
     }
 
     /** The name of a server in the {@link #rows}. */

@@ -6,6 +6,7 @@ import io.raftkv.jepsen.run.RunFile;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.workload.KeyVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +58,7 @@ public final class RunDirectory {
     private static ReportInput inputOf(
             SavedRun saved, TestResult result, String again, Retelling retelling, Path file) {
         String title = result.spec().workload() + " under " + saved.plan().faults();
+        KeyVersions versions = StoreMistake.versions(result.findings(), result.history(), retelling);
         return new ReportInput(
                 title,
                 result.findings().stream().map(Finding::of).toList(),
@@ -64,9 +66,12 @@ public final class RunDirectory {
                 again,
                 furtherCommands(saved, result, again, file),
                 result.history(),
-                MessageDiagram.of(result.findings(), result.history(), retelling),
+                versions.isEmpty()
+                        ? MessageDiagram.of(result.findings(), result.history(), retelling)
+                        : MessageDiagram.NONE,
                 ServerRecording.of(title, result.findings(), result.history(), retelling),
-                retelling.logs());
+                retelling.logs(),
+                versions);
     }
 
     /** Further commands for the {@code run.json} beside the page, which may have been moved. */
@@ -74,7 +79,8 @@ public final class RunDirectory {
         var commands = new LinkedHashMap<String, String>();
         if (saved.isRepeatable()) {
             commands.put(
-                    "Replay it from the run.json beside this page, and see whether it goes the same way, event by event",
+                    "Replay it from the run.json beside this page, and see whether it goes the same way, event by"
+                            + " event",
                     SavedRun.replayLine(file));
             if (result.isViolated()) {
                 commands.put(

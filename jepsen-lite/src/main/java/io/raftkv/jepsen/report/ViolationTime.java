@@ -26,7 +26,10 @@ record ViolationTime(long from, long to, List<Long> centers, String text) {
                 .filter(finding -> finding.verdict() instanceof Verdict.Invalid)
                 .toList();
         if (violated.stream().anyMatch(finding -> finding.check().equals(TestResult.Finding.GUARANTEES_OF_RAFT))) {
-            return endOfRun(end);
+            return endOfRun(end, "a guarantee of Raft was broken");
+        }
+        if (violated.stream().anyMatch(finding -> finding.check().equals(TestResult.Finding.SERVERS))) {
+            return endOfRun(end, "a server failed");
         }
         // A wrong answer becomes visible when it arrives, so the latest end among the named operations counts.
         long seen = violated.stream()
@@ -52,12 +55,12 @@ record ViolationTime(long from, long to, List<Long> centers, String text) {
                         "Until the violation was seen, at " + Words.duration(seen) + "."));
     }
 
-    private static ViolationTime endOfRun(long end) {
+    private static ViolationTime endOfRun(long end, String reason) {
         return new ViolationTime(
                 Math.max(0, end - BEFORE_THE_END_NANOS),
                 Long.MAX_VALUE,
                 List.of(Long.MAX_VALUE),
-                "The end of the run, where a guarantee of Raft was broken.");
+                "The end of the run, where " + reason + ".");
     }
 
     private static ViolationTime sinceFault(long fault, long seen) {

@@ -3,64 +3,53 @@ package io.raftkv.jepsen.sim;
 import io.raftkv.jepsen.nemesis.Moment;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.function.BooleanSupplier;
 
-/** Checks every millisecond whether the moment that a fault waits for has come. */
+/** Waits for the moment of a fault. */
 final class MomentWatch {
 
     private static final long PAUSE_NANOS = 1_000_000;
 
     private final Simulation simulation;
-    private final SimulatedCluster<?> cluster;
-    private final Moment moment;
     private final Runnable action;
-    private final long deadline;
-    private final Set<Leadership> known;
-    private final long snapshotParts;
-
-    private record Leadership(long leader, long term) {}
+    private boolean isOver;
 
     /** Begins to wait. {@code action} runs once, at the moment or after {@link Moment#LONGEST_WAIT}. */
     static void await(Simulation simulation, SimulatedCluster<?> cluster, Moment moment, Runnable action) {
-        new MomentWatch(simulation, cluster, moment, action).look();
+        var watch = new MomentWatch(simulation, action);
+        long snapshotParts = cluster.network().deliveredSnapshotParts();
+        switch (moment) {
+            case AT_ONCE -> watch.strike();
+            case ELECTION -> cluster.atNextElection(watch::strike);
+            case SNAPSHOT -> watch.lookFor(() -> cluster.network().deliveredSnapshotParts() > snapshotParts);
+            case MEMBERSHIP_CHANGE -> watch.lookFor(() -> isAnyJoint(cluster));
+        }
+        simulation.schedule(Moment.LONGEST_WAIT.toNanos(), watch::strike);
     }
 
-    private MomentWatch(Simulation simulation, SimulatedCluster<?> cluster, Moment moment, Runnable action) {
+    private MomentWatch(Simulation simulation, Runnable action) {
         this.simulation = simulation;
-        this.cluster = cluster;
-        this.moment = moment;
         this.action = action;
-        this.deadline = simulation.now() + Moment.LONGEST_WAIT.toNanos();
-        this.known = leaderships();
-        this.snapshotParts = cluster.network().deliveredSnapshotParts();
     }
 
-    private void look() {
-        if (hasCome() || simulation.now() >= deadline) {
-            action.run();
+    private static boolean isAnyJoint(SimulatedCluster<?> cluster) {
+        return cluster.ids().stream()
+                .anyMatch(id -> cluster.isRunning(id)
+                        && cluster.node(id).raft().configuration().isJoint());
+    }
+
+    private void lookFor(BooleanSupplier hasCome) {
+        if (isOver || hasCome.getAsBoolean()) {
+            strike();
         } else {
-            simulation.schedule(PAUSE_NANOS, this::look);
+            simulation.schedule(PAUSE_NANOS, () -> lookFor(hasCome));
         }
     }
 
-    private boolean hasCome() {
-        return switch (moment) {
-            case AT_ONCE -> true;
-            case ELECTION -> !known.containsAll(leaderships());
-            case SNAPSHOT -> cluster.network().deliveredSnapshotParts() > snapshotParts;
-            case MEMBERSHIP_CHANGE ->
-                cluster.ids().stream()
-                        .anyMatch(id -> cluster.isRunning(id)
-                                && cluster.node(id).raft().configuration().isJoint());
-        };
-    }
-
-    private Set<Leadership> leaderships() {
-        var now = new HashSet<Leadership>();
-        cluster.leaders()
-                .forEach(
-                        id -> now.add(new Leadership(id, cluster.node(id).raft().currentTerm())));
-        return now;
+    private void strike() {
+        if (!isOver) {
+            isOver = true;
+            action.run();
+        }
     }
 }

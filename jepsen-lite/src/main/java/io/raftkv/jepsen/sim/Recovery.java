@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,11 +115,13 @@ final class Recovery {
                 .orElseThrow();
     }
 
-    /** That of the latest leader. A former one may not know yet that it was deposed. */
+    /** A former leader may not know yet that it was deposed. */
+    private Optional<Long> latestLeader() {
+        return cluster().leaders().stream().max(Comparator.comparingLong(this::termOf));
+    }
+
     private Optional<Configuration> configuration() {
-        return cluster().leaders().stream()
-                .max(Comparator.comparingLong(this::termOf))
-                .map(leader -> cluster().node(leader).raft().configuration());
+        return latestLeader().map(leader -> cluster().node(leader).raft().configuration());
     }
 
     /** Checks that the cluster serves without one server, if it can afford that. Null if it does. */
@@ -183,7 +186,7 @@ final class Recovery {
                 return invalid(
                         "no service",
                         "S" + server + " did not serve within " + LIMIT.toSeconds() + " s, " + situation + ": "
-                                + service.refusal);
+                                + service.refusal + laggardsInLines());
             }
             if (service.isWrong) {
                 return invalid(
@@ -232,7 +235,7 @@ final class Recovery {
         var progress = new Object() {
             private Duration took = BETWEEN_REQUESTS;
         };
-        if (runs(member)) {
+        if (cluster().isRunning(member)) {
             var unused =
                     servers.probe(member).thenRun(() -> progress.took = Duration.ofNanos(simulation.now() - begun));
         }
@@ -241,12 +244,11 @@ final class Recovery {
     }
 
     private long highestTerm(List<Long> members) {
-        return members.stream().filter(this::runs).mapToLong(this::termOf).max().orElse(0);
-    }
-
-    /** Whether a server is there and runs. It is gone after it was rebuilt. */
-    private boolean runs(long server) {
-        return cluster().ids().contains(server) && cluster().isRunning(server);
+        return members.stream()
+                .filter(cluster()::isRunning)
+                .mapToLong(this::termOf)
+                .max()
+                .orElse(0);
     }
 
     private long termOf(long server) {
@@ -281,7 +283,7 @@ final class Recovery {
             if (isWrong) {
                 return true;
             }
-            var running = runs(server) ? cluster().node(server) : null;
+            var running = cluster().isRunning(server) ? cluster().node(server) : null;
             if (running != null && !running.equals(asked)) {
                 asked = running;
                 answer = request.apply(server);
@@ -302,6 +304,10 @@ final class Recovery {
         if (hasLostTooMuch()) {
             return LOST_TOO_MUCH;
         }
+        List<String> laggards = laggards();
+        if (!laggards.isEmpty()) {
+            return invalid("behind", String.join("\n  ", laggards));
+        }
         var words = new ArrayList<String>();
         Set<String> different = new LinkedHashSet<>();
         for (long id : members()) {
@@ -313,6 +319,15 @@ final class Recovery {
                 ? new Verdict.Valid(String.join("; ", words))
                 : new Verdict.Invalid("the members' stores differ: " + servers.differenceOf(members()) + "\n  "
                         + String.join("; ", words));
+    }
+
+    /** What the members wait for that are behind the latest leader, each in a further line of an explanation. */
+    String laggardsInLines() {
+        return laggards().stream().map(laggard -> "\n  " + laggard).collect(Collectors.joining());
+    }
+
+    private List<String> laggards() {
+        return latestLeader().map(leader -> Laggards.of(cluster(), leader)).orElse(List.of());
     }
 
     private SimulatedCluster<?> cluster() {

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.raft.sim.TraceRecording;
@@ -9,6 +10,7 @@ import io.raftkv.server.state.RequestText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Tells what happened in a simulated run by repeating it, once for each part that is asked for. */
@@ -18,13 +20,25 @@ public final class RepeatedRun implements Retelling {
     private static final int MOST_EVENTS = 10_000;
 
     private final Consumer<Trace> again;
+    private final BiFunction<String, Long, KeyVersions> versions;
     private List<Trace.Event> events = List.of();
     private long eventsFrom = -1;
     private long eventsTo = -1;
 
     /** {@code again} repeats the run with a trace, which does not change what happens. */
     public RepeatedRun(Consumer<Trace> again) {
+        this(again, Retelling.NONE::versions);
+    }
+
+    /** The same for servers with stores, which {@code versions} reads. */
+    RepeatedRun(Consumer<Trace> again, BiFunction<String, Long, KeyVersions> versions) {
         this.again = again;
+        this.versions = versions;
+    }
+
+    @Override
+    public KeyVersions versions(String explanation, long time) {
+        return versions.apply(explanation, time);
     }
 
     @Override

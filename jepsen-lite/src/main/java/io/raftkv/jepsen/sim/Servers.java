@@ -2,6 +2,7 @@ package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Invocation;
+import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
 import java.util.List;
@@ -50,5 +51,10 @@ interface Servers<A extends Invocation> {
     /** Says how the states of servers differ; empty if that cannot be said. */
     default String differenceOf(List<Long> ids) {
         return "";
+    }
+
+    /** The versions of the key that the explanation of a violation names. */
+    default KeyVersions versionsOfKeyIn(String explanation) {
+        return KeyVersions.NONE;
     }
 }

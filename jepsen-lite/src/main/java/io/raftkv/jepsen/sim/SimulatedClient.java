@@ -40,6 +40,7 @@ final class SimulatedClient<A extends Invocation> {
 
     private final ClientNetwork links;
     private final Recorder recorder;
+    private final AnswerWatch answers;
     private final Surroundings surroundings;
 
     /**
@@ -74,6 +75,7 @@ final class SimulatedClient<A extends Invocation> {
             Supplier<List<Long>> asked,
             ClientNetwork links,
             Recorder recorder,
+            AnswerWatch answers,
             Surroundings surroundings) {
         this.client = client;
         this.processesPerRound = processesPerRound;
@@ -84,6 +86,7 @@ final class SimulatedClient<A extends Invocation> {
         this.asked = asked;
         this.links = links;
         this.recorder = recorder;
+        this.answers = answers;
         this.surroundings = surroundings;
         this.pauses = simulation.random("pauses of client " + client);
         this.choices = simulation.random("client " + client);
@@ -155,7 +158,19 @@ final class SimulatedClient<A extends Invocation> {
         }
         recorder.invoked(process, operation);
         var outcome = new CompletableFuture<Answer>();
-        carry(Way.REQUESTS, () -> arrive(server, node, operation, outcome));
+        int asker = process;
+        long invoked = simulation.now();
+        carry(Way.REQUESTS, () -> {
+            CompletableFuture<Answer> answer;
+            if (node != null && node.equals(nodeOf(server))) {
+                answer = servers.ask(server, operation);
+                answers.follow(node, asker, invoked, answer);
+            } else {
+                answer = CompletableFuture.failedFuture(new NotDoneException("S" + server + " is not running"));
+            }
+            var unused = answer.whenComplete(
+                    (value, failure) -> carry(Way.ANSWERS, () -> finish(operation, outcome, value, failure)));
+        });
         simulation.schedule(surroundings.patience().toNanos(), () -> {
             if (!outcome.isDone()) {
                 underWay = null;
@@ -170,14 +185,6 @@ final class SimulatedClient<A extends Invocation> {
 
     private @Nullable RaftNode<?> nodeOf(long server) {
         return servers.cluster().isRunning(server) ? servers.cluster().node(server) : null;
-    }
-
-    private void arrive(long server, @Nullable RaftNode<?> node, A operation, CompletableFuture<Answer> outcome) {
-        CompletableFuture<Answer> answer = node != null && node.equals(nodeOf(server))
-                ? servers.ask(server, operation)
-                : CompletableFuture.failedFuture(new NotDoneException("S" + server + " is not running"));
-        var unused = answer.whenComplete(
-                (value, failure) -> carry(Way.ANSWERS, () -> finish(operation, outcome, value, failure)));
     }
 
     /** Handles an answer. One that arrives after the timeout is ignored. */

@@ -12,6 +12,7 @@ import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Behaviour;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.jepsen.workload.Invocation;
+import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.FaultInjector;
 import io.raftkv.raft.sim.Guarantees;
@@ -19,19 +20,17 @@ import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.SimulatedCluster.StateMachines;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
-import io.raftkv.server.store.DamagedStoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Servers, clients and faults in one simulation, controlled step by step: start clients, schedule faults, let time
@@ -40,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  * @param <A> the kind of operation of the clients
  */
 public final class SimulatedRun<A extends Invocation> {
-
-    /** Packages whose failures are not those of a server. */
-    private static final List<String> OF_TESTER = List.of("io.raftkv.jepsen.", "io.raftkv.raft.sim.");
 
     private static final int TRACE_CAPACITY = 400;
 
@@ -53,6 +49,7 @@ public final class SimulatedRun<A extends Invocation> {
     private final LinkFaults linkFaults;
     private final Recovery recovery;
     private final Recorder recorder;
+    private final AnswerWatch answers;
     private final List<SimulatedClient<A>> clients = new ArrayList<>();
     private final ClientNetwork clientNetwork;
 
@@ -73,6 +70,7 @@ public final class SimulatedRun<A extends Invocation> {
         this.clientNetwork = new ClientNetwork(simulation);
         this.recovery = new Recovery(simulation, this.servers, injector);
         this.recorder = new Recorder(simulation::now);
+        this.answers = new AnswerWatch(simulation, cluster());
     }
 
     /** Creates a run with complete key-value servers of a build. */
@@ -157,6 +155,7 @@ public final class SimulatedRun<A extends Invocation> {
                 asked,
                 clientNetwork,
                 recorder,
+                answers,
                 surroundings);
     }
 
@@ -179,6 +178,7 @@ public final class SimulatedRun<A extends Invocation> {
             return;
         }
         recorder.fault(step);
+        answers.disturb();
         BooleanSupplier tookEffect = TookEffect.on(cluster(), step.fault());
         switch (step.fault()) {
             case Fault.Pause(var target) -> servers.setPaused(target.in(cluster()), true);
@@ -239,37 +239,11 @@ public final class SimulatedRun<A extends Invocation> {
         try {
             course.accept(findings);
         } catch (AssertionError broken) {
-            findings.add(new Finding(
-                    Finding.GUARANTEES_OF_RAFT,
-                    new Verdict.Invalid(String.valueOf(broken.getMessage()), kindsOf(broken), List.of())));
-        } catch (DamagedStoreException refused) {
-            findings.add(new Finding("start", new Verdict.Invalid("a server does not start: " + refused.getMessage())));
+            findings.add(Thrown.finding(broken));
         } catch (RuntimeException thrown) {
-            StackTraceElement origin = originOf(thrown);
-            if (isOfTester(origin)) {
-                throw thrown;
-            }
-            findings.add(new Finding(
-                    "servers",
-                    new Verdict.Invalid(
-                            "a server threw " + thrown + " at " + origin,
-                            Set.of(thrown.getClass().getSimpleName()),
-                            List.of())));
+            findings.add(Thrown.finding(thrown));
         }
         return findings;
-    }
-
-    /** The innermost call that is not one of the JDK. */
-    private static @Nullable StackTraceElement originOf(Throwable thrown) {
-        return Stream.of(thrown.getStackTrace())
-                .filter(call -> !call.getClassName().startsWith("java.")
-                        && !call.getClassName().startsWith("jdk."))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static boolean isOfTester(@Nullable StackTraceElement call) {
-        return call == null || OF_TESTER.stream().anyMatch(call.getClassName()::startsWith);
     }
 
     /**
@@ -302,7 +276,7 @@ public final class SimulatedRun<A extends Invocation> {
             return new Verdict.Invalid(
                     Recovery.LIMIT.toSeconds() + " s after the last fault was healed the members had not"
                             + " agreed on a leader and one log; leaders: "
-                            + cluster().leaders(),
+                            + cluster().leaders() + recovery.laggardsInLines(),
                     Set.of("no agreement"),
                     List.of());
         }
@@ -336,6 +310,27 @@ public final class SimulatedRun<A extends Invocation> {
      */
     public Verdict sameState() {
         return recovery.sameState();
+    }
+
+    /** Checks that the servers have answered in time, and that they end every operation. For the time after {@link #recover}. */
+    Verdict answered() {
+        var unused = recovery.await(answers::isSettled); // the verdict names what has not ended
+        return answers.verdict(history());
+    }
+
+    /** Carries out the {@link Drills} of key-value servers, and returns the first wrong answer. */
+    Optional<Verdict> drill() {
+        return servers instanceof SimulatedServers stores ? new Drills(simulation, stores).run() : Optional.empty();
+    }
+
+    /** The versions of the key that the explanation of a violation names, as the servers have them now. */
+    KeyVersions versionsOfKeyIn(String explanation) {
+        return servers.versionsOfKeyIn(explanation);
+    }
+
+    /** Schedules an action for a time in nanoseconds since the start of the run. */
+    void at(long time, Runnable action) {
+        simulation.schedule(time - simulation.now(), action);
     }
 
     /** Checks that something was tested. A run in which nothing happened is not good. */

@@ -3,8 +3,10 @@ package io.raftkv.jepsen.sim;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
+import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.StoreDifference;
 import io.raftkv.raft.node.StateMachine;
@@ -112,7 +114,7 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     /** Whether a server is running and has not stopped since it opened this store. */
     private boolean isAlive(long server, MvccStore store) {
-        return cluster.ids().contains(server) && cluster.isRunning(server) && store.equals(stores.get(server));
+        return cluster.isRunning(server) && store.equals(stores.get(server));
     }
 
     /** Frees compacted revisions. A real server does this in a separate loop. */
@@ -208,13 +210,20 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     @Override
     public String differenceOf(List<Long> ids) {
-        return StoreDifference.text(ids, (server, request) -> {
-            try {
-                return Optional.of(storeOf(server).range(request));
-            } catch (KvException unreadable) {
-                return Optional.empty();
-            }
-        });
+        return StoreDifference.text(ids, this::read);
+    }
+
+    @Override
+    public KeyVersions versionsOfKeyIn(String explanation) {
+        return KeyVersions.ofKeyIn(explanation, cluster.ids(), this::read);
+    }
+
+    private Optional<RangeResponse> read(long server, RangeRequest request) {
+        try {
+            return Optional.of(storeOf(server).range(request));
+        } catch (KvException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private MvccStore storeOf(long server) {

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Examination;
@@ -8,6 +9,7 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Attempt;
+import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.node.RaftNodeConfig;
@@ -16,6 +18,7 @@ import io.raftkv.raft.sim.Trace;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.StoreLimits;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -31,7 +34,7 @@ public final class SimulatedWorld {
     private SimulatedWorld(Plan plan, Build build, Trace trace) {
         this.plan = plan;
         this.spec = plan.spec();
-        var surroundings = Surroundings.of(spec);
+        var surroundings = Surroundings.of(plan);
         this.run = SimulatedRun.ofKeyValueServers(
                 spec.seed(), spec.nodes(), configured(build, surroundings), Workloads.create(spec.workload()), trace);
         run.setSurroundings(surroundings);
@@ -83,9 +86,19 @@ public final class SimulatedWorld {
 
     /** Returns what the servers did during a plan, by running it again. */
     public static Retelling retelling(Plan plan, Build build) {
-        return new RepeatedRun(trace -> {
-            var unused = new SimulatedWorld(plan, build, trace).run();
-        });
+        return new RepeatedRun(
+                trace -> {
+                    var unused = new SimulatedWorld(plan, build, trace).run();
+                },
+                (explanation, time) ->
+                        new SimulatedWorld(plan, build, SimulatedRun.usualTrace()).versionsAt(time, explanation));
+    }
+
+    private KeyVersions versionsAt(long time, String explanation) {
+        var seen = new ArrayList<KeyVersions>();
+        run.at(time, () -> seen.add(run.versionsOfKeyIn(explanation)));
+        var unused = run();
+        return seen.isEmpty() ? run.versionsOfKeyIn(explanation) : seen.getFirst();
     }
 
     private TestResult run() {
@@ -94,7 +107,10 @@ public final class SimulatedWorld {
             run.startClients(spec.clients(), spec.rate(), plan.operations());
             run.endClientsAt(spec.time());
             run.pass(spec.time());
-            found.add(new Finding("recovery", run.recover()));
+            Verdict recovery = run.recover();
+            boolean hasRecovered = recovery instanceof Verdict.Valid;
+            found.add(new Finding("answers", run.answered()));
+            found.add(new Finding("recovery", hasRecovered ? run.drill().orElse(recovery) : recovery));
             found.add(new Finding("same state", run.sameState()));
         });
         findings.add(

@@ -1,9 +1,13 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.Conditions;
+import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.core.ReadPolicy;
 import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.server.state.StoreLimits;
 import java.time.Duration;
@@ -36,19 +40,63 @@ record Surroundings(
     /** Separates these random numbers from all others of the seed. */
     private static final long STREAM = 0x5EED_C0DE;
 
-    static Surroundings of(TestSpec spec) {
+    /** The most that the fault {@code clock-drift} makes a clock deviate. */
+    private static final double MAX_CLOCK_DRIFT = 0.2;
+
+    static Surroundings of(Plan plan) {
+        TestSpec spec = plan.spec();
         if (spec.conditions() == Conditions.USUAL) {
             return USUAL;
         }
         var random = new SplittableRandom(spec.seed() ^ STREAM);
         long limits = random.nextLong();
+        // A shrunk plan lacks some faults of its seed, and must keep its servers all the same.
+        boolean allowsLeases = plan.schedule().and(spec.schedule()).steps().stream()
+                .map(Step::fault)
+                .allMatch(Surroundings::keepsClocksInBounds);
         return new Surroundings(
-                usual -> configure(usual, new SplittableRandom(limits)),
+                usual -> embedded(
+                        configure(usual, new SplittableRandom(limits)), new SplittableRandom(limits + 1), allowsLeases),
                 storeLimits(new SplittableRandom(~limits)),
                 Duration.ofSeconds(1L << random.nextInt(4)),
                 random.nextInt(spec.clients() + 1),
                 random.nextInt(3) == 0 ? (int) power(random, 2, 9) : 0,
                 true);
+    }
+
+    private static boolean keepsClocksInBounds(Fault fault) {
+        return switch (fault) {
+            case Fault.ClockDrift(var target, long parts) -> Math.abs(parts) / 1e6 <= MAX_CLOCK_DRIFT;
+            case Fault.ClockJump jump -> false;
+            case Fault.ClockFreeze freeze -> false;
+            case Fault.ClockStrobe strobe -> false;
+            default -> true;
+        };
+    }
+
+    /** Sets what only programs that embed the library can choose, each in some of the runs. */
+    private static RaftNodeConfig embedded(RaftNodeConfig config, RandomGenerator random, boolean allowsLeases) {
+        RaftConfig raft = config.raft();
+        if (random.nextInt(4) == 0 && allowsLeases) {
+            raft = raft.withReadPolicy(new ReadPolicy.Lease(MAX_CLOCK_DRIFT));
+        }
+        if (random.nextInt(4) == 0) {
+            var ofServer = new SplittableRandom(random.nextLong() + raft.self());
+            raft = raft.withPriority(ofServer.nextInt(1, RaftConfig.HIGHEST_PRIORITY + 1));
+        }
+        if (random.nextInt(8) == 0) {
+            raft = raft.withElections(RaftConfig.Elections.WITHOUT_PRE_VOTE);
+        }
+        boolean hasOtherLimits = random.nextInt(4) == 0;
+        return new RaftNodeConfig(
+                config.clusterId(),
+                raft,
+                config.storage(),
+                hasOtherLimits ? (int) power(random, 4, 11) : config.maxPendingRequests(),
+                config.maxCommandBytes(),
+                hasOtherLimits ? raft.electionTimeout().plusMillis(random.nextLong(6_000)) : config.requestTimeout(),
+                config.persistEvery(),
+                config.snapshots());
     }
 
     private static StoreLimits storeLimits(RandomGenerator random) {

@@ -39,13 +39,7 @@ public final class StoreDifference {
             Map<Long, Map<String, String>> stores = new TreeMap<>();
             long newest = Long.MAX_VALUE;
             for (long member : members) {
-                var all = RangeRequest.newBuilder()
-                        .setKey(Etcd.bytes(ALL))
-                        .setRangeEnd(Etcd.bytes(ALL))
-                        .setSerializable(true)
-                        .setRevision(revision)
-                        .build();
-                var answer = reader.read(member, all);
+                var answer = reader.read(member, allAt(revision));
                 if (answer.isEmpty()) {
                     return NONE;
                 }
@@ -67,7 +61,18 @@ public final class StoreDifference {
         }
     }
 
-    private static Map<String, String> pairs(RangeResponse answer) {
+    /** Reads all keys from the member that is asked; 0 is its current revision. */
+    static RangeRequest allAt(long revision) {
+        return RangeRequest.newBuilder()
+                .setKey(Etcd.bytes(ALL))
+                .setRangeEnd(Etcd.bytes(ALL))
+                .setSerializable(true)
+                .setRevision(revision)
+                .build();
+    }
+
+    /** The other fields of each key, as text. */
+    static Map<String, String> pairs(RangeResponse answer) {
         var pairs = new HashMap<String, String>();
         for (KeyValue pair : answer.getKvsList()) {
             var fields = PlainMessage.of(pair);

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StoreCheckerTest {
@@ -37,6 +38,19 @@ class StoreCheckerTest {
                     """.formatted(range(4, pair("a", "y", 2, 3, 1)), Map.of("key", "a", "value", "y")));
         assertThat(invalid().kinds()).containsExactly("version");
         assertThat(invalid().events()).containsExactly(2, 3, 6, 7);
+    }
+
+    @Test
+    void transactionIsToldWithAllOfTheBranchThatRan() throws UnsuitableEventException {
+        var reads = IntStream.range(0, 20)
+                .mapToObj(number -> Map.of("requestRange", Map.of("key", "ran" + number)))
+                .toList();
+        var request = Map.of("success", reads, "failure", List.of(Map.of("requestRange", Map.of("key", "other"))));
+        recorder.done(0, "Txn", request, Map.of("revision", 1L, "succeeded", true, "responses", List.of()));
+
+        assertThat(invalid().explanation())
+                .contains("ran0", "ran10", "ran19", "failure=(not executed)")
+                .doesNotContain("other");
     }
 
     @Test

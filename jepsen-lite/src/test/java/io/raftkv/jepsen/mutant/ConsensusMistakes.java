@@ -30,7 +30,8 @@ final class ConsensusMistakes {
                     ofCore(
                             "core.Replication",
                             "hasInflight &=\n"
-                                    + "                    raft.now() - sentAt < raft.config().heartbeatInterval().toNanos();",
+                                    + "                    raft.now() - sentAt <"
+                                    + " raft.config().heartbeatInterval().toNanos();",
                             "")),
             // The last write before a pause is not committed, or a follower answers no reads. A message with entries
             // is lost and no client writes anything afterwards.
@@ -41,7 +42,8 @@ final class ConsensusMistakes {
                     ofCore(
                             "core.Peer",
                             "Math.max(nextIndex(), raft.log().firstIndex()) - 1;",
-                            "Math.max(entries.isEmpty() ? matchIndex + 1 : nextIndex(), raft.log().firstIndex()) - 1;")),
+                            "Math.max(entries.isEmpty() ? matchIndex + 1 : nextIndex(), raft.log().firstIndex()) -"
+                                    + " 1;")),
             // Two leaders commit different entries. The cluster has two or four voters, perhaps only while its
             // members change, and a partition divides them into halves.
             Mutant.of(
@@ -82,7 +84,9 @@ final class ConsensusMistakes {
                     ofCore(
                             "node.OutgoingSnapshots",
                             "listener.report(new Input.SnapshotTransferEnded(transfer.request()));",
-                            "if (transfer.isComplete()) {\n listener.report(new Input.SnapshotTransferEnded(transfer.request()));\n }")),
+                            "if (transfer.isComplete()) {\n"
+                                    + " listener.report(new Input.SnapshotTransferEnded(transfer.request()));\n"
+                                    + " }")),
             // A server loses entries that it has acknowledged, or refuses to start. It has replaced the end of its
             // log by the entries of a new leader, and then loses power.
             Mutant.of(
@@ -214,6 +218,21 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore("node.PendingProposals", "expireAt = Math.min(expireAt, next.deadline());", "")),
+            // Reads get no answer. The leader has changed while they waited for it.
+            Mutant.of(
+                    "reads that were sent to a lost leader are forgotten",
+                    Trial.DRAWN,
+                    1,
+                    ofCore("node.PendingReads", "asked.values().forEach(lost -> waiting.addAll(lost.reads()));", "")),
+            // Reads time out in a healthy cluster. The message to the leader, or its answer, was lost.
+            Mutant.of(
+                    "a read whose message was lost is not sent again",
+                    Trial.DRAWN,
+                    1,
+                    ofCore(
+                            "node.PendingReads",
+                            "Math.min(now + retryNanos, reads.getFirst().deadline())",
+                            "reads.getFirst().deadline()")),
             // A server refuses to start, because its log is incomplete. It crashes while it replaces its log by one
             // that begins after a received snapshot.
             Mutant.of(

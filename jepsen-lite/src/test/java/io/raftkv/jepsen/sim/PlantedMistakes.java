@@ -26,6 +26,10 @@ import io.raftkv.server.state.MvccStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Builds of the server with one mistake each. */
 public final class PlantedMistakes {
@@ -50,7 +54,13 @@ public final class PlantedMistakes {
     public static final Build ENTRIES_APPLIED_AGAIN = new Build() {
         @Override
         public StateMachine<KvResult> stateMachine(StateMachine<KvResult> usual, MvccStore store) {
-            return new ForgetfulStateMachine(usual);
+            // Like a state machine that stores its applied index separately from its data.
+            var forgot = new AtomicBoolean();
+            return new ChangedStateMachine(usual, commands -> {
+                if (usual.appliedIndex() > 0 && !forgot.getAndSet(true)) {
+                    usual.apply(commands);
+                }
+            });
         }
     };
 
@@ -86,6 +96,37 @@ public final class PlantedMistakes {
             @Override
             public Store frontEnd(Store usual, MvccStore store) {
                 return stores.indexOf(store) == 1 ? new WithoutDeletions(usual) : usual;
+            }
+        };
+    }
+
+    /** The hundredth read of the run gets what {@code treatment} makes of its answer. */
+    static Build oneRead(UnaryOperator<CompletableFuture<RangeResponse>> treatment) {
+        return new Build() {
+            private int reads;
+
+            @Override
+            public Store frontEnd(Store usual, MvccStore store) {
+                return new Delegate(usual) {
+                    @Override
+                    public CompletableFuture<RangeResponse> range(RangeRequest request) {
+                        return ++reads == 100 ? treatment.apply(super.range(request)) : super.range(request);
+                    }
+                };
+            }
+        };
+    }
+
+    /** The second server does this before it applies commands. */
+    static Build secondStore(BiConsumer<StateMachine<KvResult>, List<LogEntry>> before) {
+        return new Build() {
+            private int starts;
+
+            @Override
+            public StateMachine<KvResult> stateMachine(StateMachine<KvResult> usual, MvccStore store) {
+                return ++starts != 2
+                        ? usual
+                        : new ChangedStateMachine(usual, commands -> before.accept(usual, commands));
             }
         };
     }
@@ -201,24 +242,13 @@ public final class PlantedMistakes {
         }
     }
 
-    /**
-     * Applies the first entries after a start twice, like a state machine that stores its applied index separately from
-     * its data.
-     */
-    private static final class ForgetfulStateMachine implements StateMachine<KvResult> {
-        private final StateMachine<KvResult> usual;
-        private boolean forgot;
-
-        ForgetfulStateMachine(StateMachine<KvResult> usual) {
-            this.usual = usual;
-        }
+    /** Does something else before it applies commands. */
+    private record ChangedStateMachine(StateMachine<KvResult> usual, Consumer<List<LogEntry>> before)
+            implements StateMachine<KvResult> {
 
         @Override
         public List<KvResult> apply(List<LogEntry> commands) {
-            if (!forgot && usual.appliedIndex() > 0) {
-                forgot = true;
-                usual.apply(commands);
-            }
+            before.accept(commands);
             return usual.apply(commands);
         }
 

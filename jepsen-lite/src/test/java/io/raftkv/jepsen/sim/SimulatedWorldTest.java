@@ -120,6 +120,39 @@ class SimulatedWorldTest {
     }
 
     @Test
+    void noSecondServerIsDamagedWhileTheDiskOfTheFirstPreventsItsRepair() {
+        var faults = Schedule.parse("""
+            3000ms disk-corrupt start kill S3
+            3100ms disk-corrupt start disk-corrupt S3 log/0
+            3200ms disk-error start disk-error S3
+            3300ms disk-corrupt end restart all
+            7000ms disk-corrupt start kill S1
+            7100ms disk-corrupt start disk-corrupt S1 vote
+            """);
+        var spec = TestSpec.of("bank", "none", 2).time(Duration.ofSeconds(8));
+
+        assertThat(SimulatedWorld.run(spec, faults, Build.CORRECT).history().events())
+                .map(event -> String.valueOf(event.value()))
+                .anyMatch(fault -> fault.contains("disk-corrupt S3"))
+                .noneMatch(fault -> fault.contains("disk-corrupt S1"));
+    }
+
+    /** The requests are slow, so some are on their way when S2 becomes S1002. */
+    @Test
+    void requestToAServerThatHasBeenReplacedFails() {
+        var faults = Schedule.parse("""
+            2000ms client-slow-link start client-links all requests delay 1900ms loss 0
+            3000ms disk-corrupt start kill S2
+            3100ms disk-corrupt start disk-corrupt S2 identity
+            3150ms disk-corrupt start restart S2
+            3200ms disk-corrupt end rebuild all
+            """);
+        var spec = TestSpec.of("bank", "none", 1).clients(30, 100).time(Duration.ofSeconds(5));
+
+        assertThat(SimulatedWorld.run(spec, faults, Build.CORRECT).isGood()).isTrue();
+    }
+
+    @Test
     void sameSpecGivesTheSameHistory() {
         var spec = TestSpec.of("store", "partition-half+kill+clock-drift", 7);
         assertThat(SimulatedWorld.run(spec).history())

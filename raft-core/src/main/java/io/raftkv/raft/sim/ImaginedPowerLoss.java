@@ -1,14 +1,16 @@
 package io.raftkv.raft.sim;
 
 import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.Raft;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that an election and the committed entries would survive if all servers lost power now. The check uses copies
- * of the disks, so it does not affect the servers.
+ * Checks that an election, the committed entries and an acknowledged snapshot would survive if all servers lost power now.
+ * The check uses copies of the disks, so it does not affect the servers.
  *
  * <p>A vote or an entry that was not stored, or stored by too few servers, causes a real violation only if a certain
  * server fails within a certain millisecond and another one then wins an election. Random faults rarely hit that moment,
@@ -26,6 +28,9 @@ final class ImaginedPowerLoss {
 
         /** Its last entry from before its election, or the latest configuration: the entries that are at risk. */
         private long newsIndex;
+
+        /** The followers that need a snapshot, each with the index that it had acknowledged before. */
+        private final Map<Long, Long> awaitingSnapshot = new HashMap<>();
     }
 
     private final Map<Long, Reign> reigns = new HashMap<>();
@@ -47,6 +52,7 @@ final class ImaginedPowerLoss {
         if (reign.term != raft.currentTerm()) {
             reign.term = raft.currentTerm();
             reign.newsIndex = raft.log().lastIndex();
+            reign.awaitingSnapshot.clear();
             checkElection(raft, restarted.get());
         } else if (reign.commitIndex != commitIndex) {
             reign.newsIndex =
@@ -56,6 +62,25 @@ final class ImaginedPowerLoss {
             }
         }
         reign.commitIndex = commitIndex;
+        for (PeerProgress peer : raft.progress()) {
+            if (peer.state() == PeerProgress.State.SNAPSHOT) {
+                reign.awaitingSnapshot.put(peer.server(), peer.matchIndex());
+            } else if (peer.matchIndex() > reign.awaitingSnapshot.getOrDefault(peer.server(), Long.MAX_VALUE)) {
+                reign.awaitingSnapshot.remove(peer.server());
+                checkAcknowledged(raft, peer, restarted.get().get(peer.server()));
+            }
+        }
+    }
+
+    /** A leader never sends again what a follower has acknowledged. Only a later leader may delete it there. */
+    private static void checkAcknowledged(Raft leader, PeerProgress peer, @Nullable Raft restarted) {
+        if (restarted != null
+                && restarted.currentTerm() <= leader.currentTerm()
+                && restarted.log().lastIndex() < peer.matchIndex()) {
+            throw new AssertionError("S" + peer.server() + " has acknowledged entry " + peer.matchIndex()
+                    + " after a snapshot, but if it lost power now, its log would end at "
+                    + restarted.log().lastIndex());
+        }
     }
 
     /** A majority must remember that it cannot vote for another candidate in this term. */

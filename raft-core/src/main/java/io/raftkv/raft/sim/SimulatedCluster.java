@@ -65,6 +65,8 @@ public final class SimulatedCluster<R> implements Cluster {
     private long refusedStarts;
     private final Configuration firstConfiguration;
     private final List<AssertionError> errors = new ArrayList<>();
+    private final List<Runnable> awaitingElection = new ArrayList<>();
+    private long latestTermWithLeader;
 
     /**
      * A running cluster of {@code size} servers with ids from 1. It has an election timeout of 1 s, heartbeats every
@@ -119,6 +121,16 @@ public final class SimulatedCluster<R> implements Cluster {
         }
         guarantees.check(raft);
         imaginedPowerLoss.check(raft, this::afterPowerLoss);
+        if (raft.isLeader() && raft.currentTerm() > latestTermWithLeader) {
+            latestTermWithLeader = raft.currentTerm();
+            awaitingElection.forEach(action -> simulation.schedule(0, action));
+            awaitingElection.clear();
+        }
+    }
+
+    /** Runs an action once, when the next leader has been elected and none of its messages has arrived yet. */
+    public void atNextElection(Runnable action) {
+        awaitingElection.add(action);
     }
 
     private Map<Long, Raft> afterPowerLoss() {
@@ -173,9 +185,14 @@ public final class SimulatedCluster<R> implements Cluster {
 
     // The state of servers.
 
-    /** Whether a server is running, even if suspended. */
+    /** Whether a server is running, even if suspended. One that was {@linkplain #rebuild replaced} is not. */
     public boolean isRunning(long id) {
-        return server(id).node() != null;
+        return identityOf(id) <= id && server(id).node() != null;
+    }
+
+    /** Whether a server is suspended. */
+    public boolean isPaused(long id) {
+        return server(id).isPaused();
     }
 
     /** The node of a running server. */
@@ -204,7 +221,7 @@ public final class SimulatedCluster<R> implements Cluster {
         return server(id).clock();
     }
 
-    /** Whether bits on a server's disk were flipped since its last start. */
+    /** Whether bits on a server's disk were flipped since it last started successfully. */
     public boolean isDamaged(long id) {
         return server(id).isDamaged();
     }

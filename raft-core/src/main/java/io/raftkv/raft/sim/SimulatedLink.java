@@ -1,5 +1,6 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.sim.Trace.Loss;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -18,6 +19,12 @@ final class SimulatedLink {
     private LinkConditions conditions;
     private boolean cut;
     private int onTheWay;
+
+    /** Until when the link counts as bad because of messages that it has carried. */
+    private long badUntil;
+
+    /** When the last of the forwarded proposals so far arrives. */
+    private long proposalsUntil;
 
     /** When periodic interruptions began, and how long each state lasts. */
     private long flapsSince;
@@ -60,6 +67,13 @@ final class SimulatedLink {
         return cut || (flapsEvery != NEVER_UP_AND_DOWN && (simulation.now() - flapsSince) / flapsEvery % 2 == 0);
     }
 
+    boolean isGood() {
+        return !cut
+                && flapsEvery == NEVER_UP_AND_DOWN
+                && conditions.equals(LinkConditions.GOOD)
+                && badUntil <= simulation.now();
+    }
+
     void send(Parcel parcel) {
         if (isCut()) {
             trace.lost(simulation.now(), parcel, Loss.LINK_IS_CUT);
@@ -99,10 +113,24 @@ final class SimulatedLink {
         long delay = random.nextLong(
                 conditions.minDelay().toNanos(), conditions.maxDelay().toNanos() + 1);
         onTheWay++;
+        noteHarm(parcel, simulation.now() + nanosToSend + delay);
         simulation.schedule(nanosToSend + delay, () -> {
             onTheWay--;
             arrive(parcel);
         });
+    }
+
+    /** Even good conditions reorder messages, which TCP does not. A leader drops proposals that were overtaken. */
+    private void noteHarm(Parcel parcel, long arrival) {
+        if (!conditions.equals(LinkConditions.GOOD)) {
+            badUntil = Math.max(badUntil, arrival);
+        }
+        if (parcel instanceof Parcel.OfMessage(ForwardedProposals proposals)) {
+            if (arrival < proposalsUntil) {
+                badUntil = Math.max(badUntil, proposalsUntil + NANOS_PER_SECOND);
+            }
+            proposalsUntil = Math.max(proposalsUntil, arrival);
+        }
     }
 
     void arrive(Parcel parcel) {

@@ -125,6 +125,14 @@ public final class SimulatedNetwork {
         return links.values().stream().anyMatch(SimulatedLink::isBusy);
     }
 
+    /**
+     * Whether a link is neither cut nor interrupted, has good conditions, carries no message from worse times, and has not
+     * reordered forwarded proposals within the last second.
+     */
+    public boolean isGood(Link link) {
+        return at(link).isGood();
+    }
+
     /** How many snapshot messages have arrived. */
     public long deliveredSnapshotParts() {
         return deliveredSnapshotParts;

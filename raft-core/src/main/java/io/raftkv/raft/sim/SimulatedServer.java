@@ -40,9 +40,10 @@ public final class SimulatedServer<R> {
     /** The configuration of its last start. */
     private @Nullable RaftNodeConfig config;
 
-    /** How many bits of the disk had been flipped before the last start. The next field says whether that start was refused. */
+    /** How many bits of the disk had been flipped before the last start that succeeded. */
     private long damagesAtStart;
 
+    /** Whether the last start was refused because of damaged data. */
     private boolean refused;
 
     /**
@@ -92,6 +93,10 @@ public final class SimulatedServer<R> {
         return refused || disk.damages() > damagesAtStart;
     }
 
+    boolean isPaused() {
+        return running != null && running.environment().isPaused();
+    }
+
     boolean hasRefused() {
         return refused;
     }
@@ -106,7 +111,6 @@ public final class SimulatedServer<R> {
         note("starts");
         config = newConfig;
         refused = false;
-        damagesAtStart = disk.damages();
         var environment = new SimulatedEnvironment(
                 simulation, random, disk, clock, network.transportOf(id), trace.observer(simulation), this::check);
         disk.onTornWrite(() -> endInTheMiddleOfAWrite(environment));
@@ -116,6 +120,7 @@ public final class SimulatedServer<R> {
             RaftNode<R> node =
                     RaftNode.start(newConfig, environment, new ObservedStateMachine<>(stateMachine, onApply), noMeters);
             running = new Running<>(environment, node);
+            damagesAtStart = disk.damages();
             node.failure().exceptionally(cause -> {
                 stopped(environment, cause, errorsBefore);
                 return null;
@@ -236,7 +241,7 @@ public final class SimulatedServer<R> {
 
     /** The process and its disk continue. */
     public void resume() {
-        if (running != null && running.environment().isPaused()) {
+        if (running != null && isPaused()) {
             note("goes on");
             running.environment().resume();
         }

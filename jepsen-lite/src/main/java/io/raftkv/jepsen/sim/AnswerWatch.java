@@ -1,0 +1,176 @@
+package io.raftkv.jepsen.sim;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.sim.SimulatedCluster;
+import io.raftkv.raft.sim.Simulation;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that servers answer. It follows each operation inside its server, also after the client has given up. An operation
+ * must not wait for long while the server is {@linkplain Calm calm}, and must end at some time, if only with an error.
+ *
+ * <p>Only the oldest operation of a server is judged, because later ones may wait for it. A write from before the calm is
+ * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again.
+ */
+final class AnswerWatch {
+
+    /** Longer than any workload waits on purpose. A lost read is only repeated after an election timeout, which is added. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** An operation inside a server. Its process and the time of its invocation identify it in the history. */
+    private static final class Asked {
+        private final int process;
+        private final long invoked;
+        private final long arrived;
+
+        /** When the calm began in which it has waited too long; negative if there was none. */
+        private long calmSince = -1;
+
+        Asked(int process, long invoked, long arrived) {
+            this.process = process;
+            this.invoked = invoked;
+            this.arrived = arrived;
+        }
+    }
+
+    /** The operations inside one server, oldest first. */
+    private static final class Waiting {
+        private final SequencedSet<Asked> operations = new LinkedHashSet<>();
+        private long oldestSince;
+    }
+
+    private record Neglect(Asked operation, String kind, String text) {}
+
+    private final Simulation simulation;
+    private final SimulatedCluster<?> cluster;
+    private final Calm calm;
+    private final Map<RaftNode<?>, Waiting> servers = new LinkedHashMap<>();
+    private @Nullable Neglect first;
+
+    AnswerWatch(Simulation simulation, SimulatedCluster<?> cluster) {
+        this.simulation = simulation;
+        this.cluster = cluster;
+        this.calm = new Calm(simulation, cluster);
+        simulation.schedule(Calm.INTERVAL.toNanos(), this::look);
+    }
+
+    /** A fault begins or ends. */
+    void disturb() {
+        calm.disturb();
+    }
+
+    /**
+     * Follows an operation that has just arrived at a server.
+     *
+     * @param invoked the time of its invocation in the history
+     */
+    void follow(RaftNode<?> server, int process, long invoked, CompletableFuture<?> answer) {
+        Waiting waiting = servers.computeIfAbsent(server, unseen -> new Waiting());
+        var asked = new Asked(process, invoked, simulation.now());
+        if (waiting.operations.isEmpty()) {
+            waiting.oldestSince = simulation.now();
+        }
+        waiting.operations.add(asked);
+        var unused = answer.whenComplete((value, failure) -> {
+            if (waiting.operations.getFirst().equals(asked)) {
+                waiting.oldestSince = simulation.now();
+            }
+            waiting.operations.remove(asked);
+            ended(server, asked, failure == null ? null : RaftNode.causeOf(failure));
+        });
+    }
+
+    private void ended(RaftNode<?> server, Asked asked, @Nullable Throwable failure) {
+        if (failure instanceof RuntimeException thrown && Thrown.isBugOfServer(thrown)) {
+            simulation.schedule(0, () -> {
+                throw thrown; // ends the run like any other exception of a server
+            });
+        }
+        boolean mayBeLost = asked.arrived <= asked.calmSince && failure instanceof RaftException.OutcomeUnknown;
+        if (asked.calmSince >= 0 && !mayBeLost && first == null) {
+            first = new Neglect(
+                    asked,
+                    "late",
+                    "S%d %s only at %.1f s, although it had been connected to a quiet majority under one leader since %.1f s"
+                            .formatted(
+                                    server.raft().self(),
+                                    failure == null ? "answered" : "gave up (" + failure.getMessage() + ")",
+                                    simulation.now() / 1e9,
+                                    asked.calmSince / 1e9));
+        }
+    }
+
+    private void look() {
+        calm.look();
+        servers.keySet().removeIf(server -> !runs(server));
+        servers.forEach((server, waiting) -> {
+            long waited = simulation.now() - Math.max(calm.since(server), waiting.oldestSince);
+            Duration patience = PATIENCE.plus(server.raft().config().electionTimeout());
+            if (!waiting.operations.isEmpty() && waited > patience.toNanos()) {
+                waiting.operations.getFirst().calmSince = calm.since(server);
+            }
+        });
+        simulation.schedule(Calm.INTERVAL.toNanos(), this::look);
+    }
+
+    private boolean runs(RaftNode<?> server) {
+        long id = server.raft().self();
+        return cluster.isRunning(id) && cluster.node(id).equals(server);
+    }
+
+    /** Whether no running server owes an answer. */
+    boolean isSettled() {
+        return servers.values().stream().allMatch(waiting -> waiting.operations.isEmpty());
+    }
+
+    /** The verdict, after the servers have had {@link Recovery#LIMIT} without faults to settle. */
+    Verdict verdict(History history) {
+        Neglect neglect = first != null ? first : unanswered().orElse(null);
+        if (neglect == null) {
+            return new Verdict.Valid("no request was left waiting while a majority was connected and quiet");
+        }
+        Operation operation = history.operations().stream()
+                .filter(any -> any.invocation().process() == neglect.operation().process
+                        && any.invocation().timeNanos() == neglect.operation().invoked)
+                .findFirst()
+                .orElseThrow();
+        return new Verdict.Invalid(
+                "%s of process %d began at %.1f s, and %s"
+                        .formatted(
+                                operation.invocation().function(),
+                                neglect.operation().process,
+                                neglect.operation().invoked / 1e9,
+                                neglect.text()),
+                Set.of(neglect.kind()),
+                LongStream.of(operation.invokedAt(), operation.completedAt())
+                        .filter(place -> place != Long.MAX_VALUE)
+                        .mapToObj(Math::toIntExact)
+                        .toList());
+    }
+
+    private Optional<Neglect> unanswered() {
+        return servers.entrySet().stream()
+                .filter(server -> !server.getValue().operations.isEmpty())
+                .map(server -> new Neglect(
+                        server.getValue().operations.getFirst(),
+                        "never",
+                        "S%d never answered, not even with an error; it still owes %d answers"
+                                .formatted(
+                                        server.getKey().raft().self(),
+                                        server.getValue().operations.size())))
+                .findFirst();
+    }
+}

@@ -1,0 +1,104 @@
+package io.raftkv.jepsen.sim;
+
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.sim.Link;
+import io.raftkv.raft.sim.SimulatedCluster;
+import io.raftkv.raft.sim.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows since when each server has had nothing to excuse it: it has belonged to a majority under one leader, whose servers
+ * run, have good links to the leader and right clocks, and keep up with its log. Faults of other servers may be in force.
+ */
+final class Calm {
+
+    /** {@link #look} must be called this often. */
+    static final Duration INTERVAL = Duration.ofMillis(100);
+
+    /** What has to stay the same. */
+    private record Reign(RaftNode<?> leader, long term, Configuration members) {}
+
+    private final Simulation simulation;
+    private final SimulatedCluster<?> cluster;
+    private final Map<RaftNode<?>, Long> since = new HashMap<>();
+
+    // As of the last look.
+    private Map<RaftNode<?>, Long> clocks = Map.of();
+    private @Nullable Reign reign;
+    private long lastIndex;
+
+    Calm(Simulation simulation, SimulatedCluster<?> cluster) {
+        this.simulation = simulation;
+        this.cluster = cluster;
+    }
+
+    /** Since when a server has been calm, in nanoseconds since the start of the run; the present if it is not. */
+    long since(RaftNode<?> server) {
+        return since.getOrDefault(server, simulation.now());
+    }
+
+    /** Ends the calm of all servers. A fault can come and go between two looks. */
+    void disturb() {
+        since.clear();
+    }
+
+    void look() {
+        List<RaftNode<?>> awake = awakeServers();
+        Reign now = awake.stream()
+                .filter(server -> server.raft().isLeader() && !server.raft().isHandingOver())
+                .max(Comparator.comparingLong(RaftNode::term))
+                .map(leader -> new Reign(leader, leader.term(), leader.raft().configuration()))
+                .orElse(null);
+        List<RaftNode<?>> calm = now != null && now.equals(reign) ? calmUnder(now, awake) : List.of();
+        since.keySet().retainAll(calm);
+        calm.forEach(server -> since.putIfAbsent(server, simulation.now()));
+        reign = now;
+        lastIndex = now == null ? 0 : now.leader().raft().log().lastIndex();
+    }
+
+    /** The servers that run, and whose clocks have been right since the last look. */
+    private List<RaftNode<?>> awakeServers() {
+        var awake = new ArrayList<RaftNode<?>>();
+        var readings = new HashMap<RaftNode<?>, Long>();
+        for (long id : cluster.ids()) {
+            if (cluster.isRunning(id) && !cluster.isPaused(id)) {
+                RaftNode<?> server = cluster.node(id);
+                long reading = cluster.clock(id).nanoTime();
+                readings.put(server, reading);
+                if (reading - clocks.getOrDefault(server, reading) == INTERVAL.toNanos()) {
+                    awake.add(server);
+                }
+            }
+        }
+        clocks = readings;
+        return awake;
+    }
+
+    private List<RaftNode<?>> calmUnder(Reign lasting, List<RaftNode<?>> awake) {
+        long leader = lasting.leader().raft().self();
+        var calm = new HashMap<Long, RaftNode<?>>();
+        for (RaftNode<?> server : awake) {
+            long id = server.raft().self();
+            boolean keepsUp =
+                    server.raft().leader() == leader && server.status().appliedIndex() >= lastIndex;
+            if (keepsUp && lasting.members().contains(id) && (id == leader || areConnected(id, leader))) {
+                calm.put(id, server);
+            }
+        }
+        return calm.containsKey(leader) && lasting.members().isMajority(calm::containsKey)
+                ? List.copyOf(calm.values())
+                : List.of();
+    }
+
+    private boolean areConnected(long one, long other) {
+        return cluster.network().isGood(new Link(one, other))
+                && cluster.network().isGood(new Link(other, one));
+    }
+}

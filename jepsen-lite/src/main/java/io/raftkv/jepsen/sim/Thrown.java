@@ -1,0 +1,92 @@
+package io.raftkv.jepsen.sim;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.store.DamagedStoreException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
+
+/** Says what an exception that ends a simulated run reveals about the servers. */
+final class Thrown {
+
+    /** Packages whose failures are not those of a server. */
+    private static final List<String> OF_TESTER = List.of("io.raftkv.jepsen.", "io.raftkv.raft.sim.");
+
+    /** Libraries throw on behalf of their callers. */
+    private static final List<String> OF_LIBRARIES = List.of("java.", "jdk.", "com.google.");
+
+    private Thrown() {}
+
+    /** The finding about a broken guarantee, or about a server that has stopped by itself. */
+    static Finding finding(AssertionError broken) {
+        Throwable cause = broken.getCause();
+        String text = broken.getMessage() + (cause == null ? "" : details(cause));
+        return new Finding(
+                cause == null ? Finding.GUARANTEES_OF_RAFT : Finding.SERVERS,
+                new Verdict.Invalid(text, SimulatedRun.kindsOf(broken), List.of()));
+    }
+
+    /** The finding about the exception of a server. One of the tester is thrown again. */
+    static Finding finding(RuntimeException thrown) {
+        if (thrown instanceof DamagedStoreException) {
+            return new Finding(
+                    "start", new Verdict.Invalid("a server does not start: " + thrown.getMessage() + details(thrown)));
+        }
+        if (isOfTester(thrown)) {
+            throw thrown;
+        }
+        return new Finding(
+                Finding.SERVERS,
+                new Verdict.Invalid(
+                        "a server threw " + thrown + " at " + originOf(thrown).orElseThrow() + blame(thrown),
+                        Set.of(thrown.getClass().getSimpleName()),
+                        List.of()));
+    }
+
+    /** Whether a request has failed by accident. On purpose, servers refuse with exceptions of their own, or cancel. */
+    static boolean isBugOfServer(RuntimeException failure) {
+        return failure.getClass().getName().startsWith("java.")
+                && !(failure instanceof CancellationException)
+                && !isOfTester(failure);
+    }
+
+    /** Further lines with the class and the place of the first cause that has a place. */
+    private static String details(Throwable thrown) {
+        return causes(thrown)
+                        .flatMap(cause -> originOf(cause).stream().map(origin -> "\n  " + cause + " at " + origin))
+                        .reduce((outer, inner) -> inner)
+                        .orElse("")
+                + blame(thrown);
+    }
+
+    /** A server blames its disk for data that it cannot read. The simulation reports nothing of a disk with faults. */
+    private static String blame(Throwable thrown) {
+        return causes(thrown)
+                        .anyMatch(cause -> cause instanceof StorageException || cause instanceof DamagedStoreException)
+                ? "\n  no fault has damaged this disk, so the mistake is in the code that writes or reads the data"
+                : "";
+    }
+
+    private static Stream<Throwable> causes(Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause);
+    }
+
+    private static boolean isOfTester(Throwable thrown) {
+        return originOf(thrown).map(call -> isIn(OF_TESTER, call)).orElse(true);
+    }
+
+    private static Optional<StackTraceElement> originOf(Throwable thrown) {
+        return Stream.of(thrown.getStackTrace())
+                .filter(call -> !isIn(OF_LIBRARIES, call))
+                .findFirst();
+    }
+
+    private static boolean isIn(List<String> packages, StackTraceElement call) {
+        return packages.stream().anyMatch(call.getClassName()::startsWith);
+    }
+}
