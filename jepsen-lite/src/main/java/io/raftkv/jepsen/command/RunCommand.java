@@ -3,6 +3,7 @@ package io.raftkv.jepsen.command;
 import io.raftkv.jepsen.node.NodeDraw;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessWorld;
 import io.raftkv.jepsen.run.Draw;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  jepsen-lite run",
             "  jepsen-lite run --within 1h --nemesis membership+kill",
+            "  jepsen-lite run --within 1h --world process --target etcd",
             "  jepsen-lite run --workload register --nemesis partition-half+kill --runs 100",
             "  jepsen-lite run --node ./my-node --workload lin-kv --within 10m",
             "  jepsen-lite test -w broadcast --bin ./my-node --node-count 5 --time-limit 20 --nemesis partition"
@@ -47,7 +49,7 @@ import picocli.CommandLine.Spec;
 final class RunCommand implements Callable<Integer> {
 
     private static final String SIMULATION = SavedRun.SIMULATION;
-    private static final String PROCESSES = "process";
+    static final String PROCESSES = "process";
     private static final Duration USUAL_SEARCH = Duration.ofMinutes(10);
 
     /** With one of these flags and without --within, there is one test, which they describe. */
@@ -65,7 +67,7 @@ final class RunCommand implements Callable<Integer> {
             "--conditions");
 
     /** They only restrict a search. */
-    private static final List<String> NARROWING = List.of("--workload", "--nemesis");
+    private static final List<String> NARROWING = List.of("--world", "--workload", "--nemesis");
 
     private final PrintWriter out;
     private final PrintWriter err;
@@ -77,8 +79,8 @@ final class RunCommand implements Callable<Integer> {
             names = "--world",
             defaultValue = SIMULATION,
             paramLabel = "WORLD",
-            description =
-                    "sim: complete servers in a simulation; process: server processes (default: ${DEFAULT-VALUE})")
+            description = "sim: complete servers in a simulation; process: server processes (default: ${DEFAULT-VALUE};"
+                    + " a search uses both)")
     private String world = SIMULATION;
 
     @Option(
@@ -92,9 +94,10 @@ final class RunCommand implements Callable<Integer> {
             names = "--within",
             paramLabel = "TIME",
             description =
-                    "search: draw another test for each seed, on all processors, until a violation is found or this time"
-                            + " has passed. --workload and --nemesis narrow it down, and --seed is the first one; other"
-                            + " descriptions of a test are refused, except with --node (default without any other flag: 10m)")
+                    "search: draw another test for each seed, on all processors, until a violation is found or this"
+                        + " time has passed. --world, --workload and --nemesis narrow it down, and --seed is the first"
+                        + " one; other descriptions of a test are refused, except with --node (default without any"
+                        + " other flag: 10m)")
     private @Nullable Duration within;
 
     @Option(
@@ -216,13 +219,33 @@ final class RunCommand implements Callable<Integer> {
                         flag + " describes one test, but --within draws another one for each seed; omit one of them");
             }
         }
+        if (processFlags.howManyRun() > 0) {
+            throw badUsage("--endpoints allows one test, because each test needs a new store; omit --within");
+        }
+        String workload = isGiven("--workload") ? flags.workload() : null;
         Draw draw;
         try {
-            draw = new Draw(isGiven("--workload") ? flags.workload() : null, flags.nemesis());
+            draw = new Draw(workload, flags.nemesis());
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }
-        return new SearchRun(out, err, reportOfRun()).search(draw, flags.seed(), time);
+        var run = new SearchRun(out, err, reportOfRun());
+        ProcessOptions options = processOptions();
+        if (world.equals(PROCESSES)) {
+            return run.searchProcesses(ProcessDraw.of(options, workload, flags.nemesis()), options, flags.seed(), time);
+        }
+        // The faults that the user has chosen may be impossible with processes.
+        return isGiven("--world") || isGiven("--nemesis")
+                ? run.search(draw, flags.seed(), time)
+                : run.searchBothWorlds(draw, options, flags.seed(), time);
+    }
+
+    private ProcessOptions processOptions() {
+        try {
+            return processFlags.options(reportOfRun().logs());
+        } catch (IllegalArgumentException wrong) {
+            throw badUsage(wrong.getMessage());
+        }
     }
 
     private RunReport reportOfRun() {
@@ -245,13 +268,7 @@ final class RunCommand implements Callable<Integer> {
         if (world.equals(SIMULATION)) {
             return SimulatedWorld.run(test, flags.scheduleOf(test), Build.CORRECT);
         }
-        ProcessOptions options;
-        try {
-            options = processFlags.options(reportOfRun().logs());
-        } catch (IllegalArgumentException wrong) {
-            throw badUsage(wrong.getMessage());
-        }
-        return ProcessWorld.run(test, flags.scheduleOf(test), options, line -> {
+        return ProcessWorld.run(test, flags.scheduleOf(test), processOptions(), line -> {
             err.println("seed " + test.seed() + ": " + line);
             err.flush();
         });

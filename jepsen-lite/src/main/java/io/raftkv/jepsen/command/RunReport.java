@@ -37,6 +37,11 @@ record RunReport(
         return world.equals(SavedRun.SIMULATION);
     }
 
+    /** The same for a run in another world. */
+    RunReport in(String otherWorld) {
+        return new RunReport(out, err, otherWorld, schedule, processFlags, directory);
+    }
+
     /** The directory for the output of the servers; null to discard it. */
     @Nullable
     Path logs() {

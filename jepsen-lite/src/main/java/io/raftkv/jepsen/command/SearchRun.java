@@ -1,14 +1,23 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.process.ProcessDraw;
+import io.raftkv.jepsen.process.ProcessOptions;
+import io.raftkv.jepsen.process.ProcessTrial;
+import io.raftkv.jepsen.process.RealRuns;
+import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.Search;
+import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * {@code jepsen-lite run} without a description of the test: a {@link Search} with its progress on the terminal.
@@ -18,14 +27,66 @@ import java.util.function.Function;
 record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
 
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
     /**
-     * Searches on all processors, and returns the exit code.
+     * Searches in the simulation on all processors, and returns the exit code.
      *
      * @param within no run begins after this time
      */
     int search(Draw draw, long firstSeed, Duration within) throws IOException, InterruptedException {
         return search(listener -> Search.of(draw, Build.CORRECT, firstSeed, within, listener), within, report::write);
+    }
+
+    /** The same with {@link RealRuns} in between. */
+    int searchBothWorlds(Draw draw, ProcessOptions options, long firstSeed, Duration within)
+            throws IOException, InterruptedException {
+        long begun = System.nanoTime();
+        var real = new RealRuns(
+                ProcessDraw.besideSimulation(draw.workload()),
+                ProcessTrial.of(options),
+                firstSeed,
+                within,
+                () -> Duration.ofNanos(System.nanoTime() - begun),
+                err::println);
+        LongFunction<TestResult> test = seed -> real.runIfDue().orElseGet(() -> {
+            TestSpec spec = draw.test(seed);
+            TestResult result = SimulatedWorld.run(spec, spec.schedule(), Build.CORRECT);
+            if (result.isViolated()) {
+                real.end();
+            }
+            return result;
+        });
+        // Only simulated tests have drawn conditions.
+        Function<TestResult, RunReport> reportOf = violation ->
+                violation.spec().conditions() == Conditions.DRAWN ? report : report.in(RunCommand.PROCESSES);
+        return search(
+                listener -> new Search(test, firstSeed, within, listener),
+                PROCESSORS,
+                within,
+                violation -> reportOf.apply(violation).write(violation),
+                reportOf);
+    }
+
+    /** Searches with real processes, one run after the other, and returns the exit code. */
+    int searchProcesses(ProcessDraw draw, ProcessOptions options, long firstSeed, Duration within)
+            throws IOException, InterruptedException {
+        var trial = ProcessTrial.of(options);
+        LongFunction<TestResult> test = seed -> {
+            TestResult result = trial.run(draw.test(seed));
+            if (result.history().events().isEmpty()) {
+                throw new HarnessException(
+                        result.findings().getFirst().verdict().explanation());
+            }
+            err.println(RealRuns.summary(result) + report.processFlags());
+            return result;
+        };
+        return search(
+                listener -> new Search(test, firstSeed, within, listener),
+                1,
+                within,
+                report::write,
+                violation -> report);
     }
 
     /** Writes the report of a violation. */
@@ -34,8 +95,18 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
         void write(TestResult violation) throws IOException;
     }
 
-    /** The same for the search that {@code maker} creates with a listener. */
+    /** Performs the search that {@code maker} creates with a listener, on all processors, and returns the exit code. */
     int search(Function<Consumer<Search.Progress>, Search> maker, Duration within, Writing writing)
+            throws IOException, InterruptedException {
+        return search(maker, PROCESSORS, within, writing, violation -> report);
+    }
+
+    private int search(
+            Function<Consumer<Search.Progress>, Search> maker,
+            int threads,
+            Duration within,
+            Writing writing,
+            Function<TestResult, RunReport> reportOf)
             throws IOException, InterruptedException {
         var nextLine = new Object() {
             private Duration at = BETWEEN_LINES;
@@ -48,7 +119,7 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
                 err.flush();
             }
         });
-        var found = search.run(Runtime.getRuntime().availableProcessors());
+        var found = search.run(threads);
         Search.Progress all = search.progress();
         double seconds = all.elapsed().toMillis() / 1e3;
         if (found.isEmpty()) {
@@ -64,7 +135,7 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
         outcome.printSummary(out, seconds);
         outcome.explain(out);
         writing.write(violation);
-        report.sayHowToRepeat(violation);
+        reportOf.apply(violation).sayHowToRepeat(violation);
         return outcome.exitCode();
     }
 

@@ -1,7 +1,10 @@
 package io.raftkv.jepsen.process;
 
+import io.raftkv.client.Endpoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The addresses and files of one server, whether it runs or not.
@@ -15,6 +18,27 @@ import java.nio.file.Path;
 record Place(long id, String host, int clientPort, int peerPort, Path directory) {
 
     static final String LOOPBACK = "127.0.0.1";
+
+    /** Places for new servers, with free ports. */
+    static List<Place> onLoopback(int howMany, Workplace workplace) {
+        var ports = FreePorts.pick(2 * howMany, workplace);
+        return IntStream.range(0, howMany)
+                .mapToObj(i -> new Place(
+                        i + 1,
+                        LOOPBACK,
+                        ports.get(2 * i),
+                        ports.get(2 * i + 1),
+                        workplace.directory().resolve("n" + (i + 1))))
+                .toList();
+    }
+
+    /** The places of servers that already run. */
+    static List<Place> of(List<Endpoint> endpoints, Workplace workplace) {
+        return IntStream.range(0, endpoints.size())
+                .mapToObj(i -> new Place(
+                        i + 1, endpoints.get(i).host(), endpoints.get(i).port(), 0, workplace.directory()))
+                .toList();
+    }
 
     String name() {
         return "n" + id;

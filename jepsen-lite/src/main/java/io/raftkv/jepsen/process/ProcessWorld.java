@@ -2,10 +2,11 @@ package io.raftkv.jepsen.process;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.raftkv.client.Endpoint;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.nemesis.Moment;
+import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.Examination;
@@ -33,7 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Runs one test with servers as processes, in real time. An object is for one run. */
@@ -74,8 +75,8 @@ public final class ProcessWorld {
         this.workload = Workloads.create(spec.workload());
         boolean mayGrow = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.Members);
         this.places = options.program() instanceof Program.Running(var endpoints)
-                ? places(endpoints)
-                : places(spec.nodes() + (mayGrow ? NEWCOMERS : 0));
+                ? Place.of(endpoints, workplace)
+                : Place.onLoopback(spec.nodes() + (mayGrow ? NEWCOMERS : 0), workplace);
         this.network = networkOf(options);
         workplace.atEnd(network::close);
         var clocks = clocksOf(options);
@@ -107,36 +108,54 @@ public final class ProcessWorld {
      * @throws HarnessException if the test cannot be carried out, or not to its end
      */
     public static TestResult run(TestSpec spec, Schedule schedule, ProcessOptions options, Consumer<String> progress) {
+        return run(spec, schedule, options, progress, false);
+    }
+
+    /** The same; with {@code onlyLogsOfViolation}, any other result leaves the directory for logs as it is. */
+    static TestResult run(
+            TestSpec spec,
+            Schedule schedule,
+            ProcessOptions options,
+            Consumer<String> progress,
+            boolean onlyLogsOfViolation) {
+        String objection = objection(spec.workload(), options.program());
+        if (!objection.isEmpty()) {
+            throw new HarnessException(objection);
+        }
         Leftovers.removeAll(Path.of(System.getProperty("java.io.tmpdir")), progress);
+        var keepsLogs = new AtomicBoolean(!onlyLogsOfViolation);
         try (var workplace = Workplace.open()) {
             if (options.logs() != null) {
-                workplace.keepLogs(options.logs());
+                workplace.keepLogs(options.logs(), keepsLogs::get);
             }
-            return new ProcessWorld(spec, schedule, options, progress, workplace).run();
+            TestResult result = new ProcessWorld(spec, schedule, options, progress, workplace).run();
+            keepsLogs.compareAndSet(false, result.isViolated());
+            return result;
         }
     }
 
-    private List<Place> places(int howMany) {
-        var ports = FreePorts.pick(2 * howMany, workplace);
-        var all = new ArrayList<Place>();
-        for (int i = 0; i < howMany; i++) {
-            all.add(new Place(
-                    i + 1,
-                    Place.LOOPBACK,
-                    ports.get(2 * i),
-                    ports.get(2 * i + 1),
-                    workplace.directory().resolve("n" + (i + 1))));
+    /** The names of the nemeses whose faults are all possible with these servers. Starts no server. */
+    static List<String> possibleFaults(ProcessOptions options) {
+        try (var workplace = Workplace.open()) {
+            var any = TestSpec.of("register", "none", 1).time(Duration.ofMinutes(10));
+            var nemesis = new ProcessWorld(any, Schedule.NONE, options, line -> {}, workplace).nemesis;
+            return Nemeses.all().stream()
+                    .map(Nemesis::name)
+                    .filter(name -> any.nemesis(name).schedule().steps().stream()
+                            .allMatch(step -> nemesis.objection(step.fault()).isEmpty()))
+                    .toList();
         }
-        return List.copyOf(all);
     }
 
-    private List<Place> places(List<Endpoint> endpoints) {
-        var all = new ArrayList<Place>();
-        for (Endpoint endpoint : endpoints) {
-            long id = all.size() + 1L;
-            all.add(new Place(id, endpoint.host(), endpoint.port(), 0, workplace.directory()));
+    /** The reason why a workload is impossible with a program; empty if it is possible. */
+    static String objection(String name, Program program) {
+        Workload workload = Workloads.create(name);
+        if (workload.isOnlySimulated()) {
+            return "the workload " + name + " runs only with --world sim";
         }
-        return List.copyOf(all);
+        return workload.needsOwnServer() && program instanceof Program.Foreign
+                ? "the workload " + name + " needs this project's server"
+                : "";
     }
 
     private Network networkOf(ProcessOptions options) {
@@ -185,6 +204,9 @@ public final class ProcessWorld {
         findings.add(new Finding("recovery", runWithFaults()));
         findings.add(new Finding("same state", recovery.sameState()));
         findings.add(new Finding("processes", unexpectedExits()));
+        if (servers.program() instanceof Program.RaftKv) {
+            findings.add(new Finding("servers", ServerLogs.withoutExceptions(places)));
+        }
         findings.add(new Finding("injection", injection()));
         var history = recorder.history();
         ServerTraces.writeFaults(workplace.directory(), begun, history);
@@ -212,9 +234,6 @@ public final class ProcessWorld {
     }
 
     private void refuseUnsupported() {
-        if (workload.isOnlySimulated()) {
-            throw new HarnessException("the workload " + spec.workload() + " runs only with --world sim");
-        }
         for (Step step : schedule.steps()) {
             String objection = nemesis.objection(step.fault());
             if (!objection.isEmpty()) {
@@ -231,6 +250,7 @@ public final class ProcessWorld {
         for (int number = 0; number < spec.clients(); number++) {
             var client = client(number, places);
             clients.add(client);
+            workplace.atEnd(client::stop);
             threads.add(Thread.ofPlatform()
                     .name("client-" + number)
                     .daemon()
@@ -257,7 +277,7 @@ public final class ProcessWorld {
         for (Attempt read : workload.finalReads()) {
             long end = System.nanoTime() + Recovery.LIMIT.toNanos();
             while (reader.attempt(read) != EventType.OK) {
-                LockSupport.parkNanos(this, BETWEEN_FINAL_READS.toNanos());
+                Recovery.pause(BETWEEN_FINAL_READS);
                 if (System.nanoTime() > end) {
                     return new Verdict.Invalid("a final " + read.function() + " did not succeed within "
                             + Recovery.LIMIT.toSeconds() + " s, with every server running");
@@ -333,7 +353,7 @@ public final class ProcessWorld {
                                 clients.stream().mapToLong(ProcessClient::began).sum()));
                 speak += TIME_TO_SPEAK.toNanos();
             }
-            LockSupport.parkNanos(this, Math.min(end, speak) - now);
+            Recovery.pause(Duration.ofNanos(Math.min(end, speak) - now));
         }
     }
 

@@ -23,8 +23,10 @@ public sealed interface Program {
      * This project's server, from the class path of the tester. The system property {@code raftkv.jepsen.server} can name
      * the {@code target} directory of the same build of {@code kv-server}. Servers then use the class archive that its
      * script has made there, which saves a second of processor time at each start.
+     *
+     * @param changes directories with classes that replace those of the server, such as a planted mistake
      */
-    record RaftKv() implements Program {
+    record RaftKv(List<Path> changes) implements Program {
 
         private static final String INSTALLED = System.getProperty("raftkv.jepsen.server", "");
 
@@ -41,6 +43,16 @@ public sealed interface Program {
                 "--enable-native-access=ALL-UNNAMED",
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--sun-misc-unsafe-memory-access=allow");
+
+        /** Copies the list. */
+        public RaftKv {
+            changes = List.copyOf(changes);
+        }
+
+        /** The server as it is. */
+        public RaftKv() {
+            this(List.of());
+        }
 
         @Override
         public String name() {
@@ -62,10 +74,12 @@ public sealed interface Program {
             return command;
         }
 
-        private static List<String> classes() {
+        private List<String> classes() {
             Path archive = Path.of(INSTALLED, "kv-server.aot");
-            if (INSTALLED.isEmpty() || !Files.exists(archive)) {
-                return List.of("-cp", System.getProperty("java.class.path"));
+            if (INSTALLED.isEmpty() || !Files.exists(archive) || !changes.isEmpty()) {
+                String first =
+                        changes.stream().map(path -> path + File.pathSeparator).collect(Collectors.joining());
+                return List.of("-cp", first + System.getProperty("java.class.path"));
             }
             try {
                 var tester =

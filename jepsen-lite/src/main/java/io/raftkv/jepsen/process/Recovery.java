@@ -108,8 +108,20 @@ record Recovery(RealServers servers) {
             if (System.nanoTime() > end) {
                 return false;
             }
-            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            pause(BETWEEN_LOOKS);
         }
         return true;
+    }
+
+    /**
+     * Waits for this time at most.
+     *
+     * @throws HarnessException if the thread is interrupted
+     */
+    static void pause(Duration time) {
+        LockSupport.parkNanos(time.toNanos());
+        if (Thread.currentThread().isInterrupted()) {
+            throw new HarnessException("interrupted");
+        }
     }
 }

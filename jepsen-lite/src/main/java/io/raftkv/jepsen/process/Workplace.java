@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,9 +63,15 @@ final class Workplace implements AutoCloseable {
         duty.run();
     }
 
-    /** Copies the output of the servers, in files {@code *.log}, and their traces to another directory at the end. */
-    void keepLogs(Path target) {
+    /**
+     * Copies the output of the servers, in files {@code *.log}, and their traces to another directory at the end, if they
+     * are wanted then.
+     */
+    void keepLogs(Path target, BooleanSupplier areWanted) {
         atEnd(() -> {
+            if (!areWanted.getAsBoolean()) {
+                return;
+            }
             try (var logs = Files.newDirectoryStream(
                     directory, file -> file.toString().endsWith(".log") || ServerTraces.isPart(file))) {
                 Files.createDirectories(target);
@@ -111,7 +118,12 @@ final class Workplace implements AutoCloseable {
 
     @Override
     public void close() {
+        // The clean-up must wait for the end of the servers before it deletes their files.
+        boolean wasInterrupted = Thread.interrupted();
         cleanUp();
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {

@@ -3,7 +3,8 @@
  * Start with {@link io.raftkv.jepsen.process.ProcessWorld}. It creates a {@link io.raftkv.jepsen.process.Workplace},
  * which cleans up at the end, a {@link io.raftkv.jepsen.process.Network} between the servers, and the servers
  * themselves, which run a {@link io.raftkv.jepsen.process.Program}. {@link io.raftkv.jepsen.process.ProcessClient}s
- * then perform the workload while {@link io.raftkv.jepsen.process.ProcessNemesis} carries out the schedule.
+ * then perform the workload while {@link io.raftkv.jepsen.process.ProcessNemesis} carries out the schedule. A search
+ * takes its tests from {@link io.raftkv.jepsen.process.ProcessDraw}.
  */
 @NullMarked
 package io.raftkv.jepsen.process;

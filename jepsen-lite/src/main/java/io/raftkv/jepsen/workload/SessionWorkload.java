@@ -92,6 +92,11 @@ final class SessionWorkload implements Workload {
     }
 
     @Override
+    public boolean needsOwnServer() {
+        return true;
+    }
+
+    @Override
     public Checker checker() {
         return new SessionChecker();
     }

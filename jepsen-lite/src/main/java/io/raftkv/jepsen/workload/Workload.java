@@ -7,4 +7,9 @@ public interface Workload extends Behaviour<Attempt> {
     default boolean isOnlySimulated() {
         return false;
     }
+
+    /** Whether the workload needs more than etcd's API. */
+    default boolean needsOwnServer() {
+        return false;
+    }
 }

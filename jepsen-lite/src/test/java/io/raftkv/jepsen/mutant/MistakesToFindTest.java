@@ -13,7 +13,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 class MistakesToFindTest {
 
-    private static final List<Replacement> CHANGES = Stream.of(ConsensusMistakes.ALL, StoreMistakes.ALL)
+    private static final List<Replacement> CHANGES = Stream.of(
+                    ConsensusMistakes.ALL, StoreMistakes.ALL, ProcessMistakes.ALL)
             .flatMap(List::stream)
             .flatMap(mutant -> mutant.mistake().stream())
             .toList();

@@ -1,7 +1,12 @@
 package io.raftkv.jepsen.mutant;
 
+import io.raftkv.jepsen.process.Program;
+import io.raftkv.raft.mistake.ChangedClasses;
 import io.raftkv.raft.mistake.Mistake;
 import io.raftkv.raft.mistake.Replacement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -39,6 +44,17 @@ record Mutant(
     MutatedBuild build() {
         return new MutatedBuild(
                 Stream.concat(setting.stream(), mistake.stream()).toList());
+    }
+
+    /** The server for real processes, whose changed classes are written to an empty directory. */
+    Program program(Path directory) throws IOException {
+        var changes = Stream.concat(setting.stream(), mistake.stream()).toList();
+        for (var changed : new ChangedClasses(Path.of(".."), changes).bytes().entrySet()) {
+            Path file = directory.resolve(changed.getKey().replace('.', '/') + ".class");
+            Files.createDirectories(file.getParent());
+            Files.write(file, changed.getValue());
+        }
+        return new Program.RaftKv(List.of(directory));
     }
 
     @Override

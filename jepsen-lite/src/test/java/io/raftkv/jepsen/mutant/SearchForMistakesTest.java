@@ -3,6 +3,15 @@ package io.raftkv.jepsen.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.process.ProcessDraw;
+import io.raftkv.jepsen.process.ProcessOptions;
+import io.raftkv.jepsen.process.ProcessOptions.ClockKind;
+import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
+import io.raftkv.jepsen.process.ProcessTrial;
+import io.raftkv.jepsen.process.RealRuns;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestResult.Finding;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -12,9 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Looks for each planted mistake as somebody would who does not know it: with {@code jepsen-lite run} and no flag. It writes
- * a table with the processor time that each one took to {@code target/mistakes.md}.
+ * a table with the processor time that each one took to {@code target/mistakes.md}. A run with real processes counts
+ * with its whole duration.
  */
 @EnabledIfSystemProperty(named = "raftkv.jepsen.search-seconds", matches = "\\d+")
 @Execution(ExecutionMode.CONCURRENT)
@@ -30,11 +44,19 @@ class SearchForMistakesTest {
 
     private static final Duration LONGEST = Duration.ofSeconds(Long.getLong("raftkv.jepsen.search-seconds", 0));
 
+    /** Only mistakes whose names contain a match are searched for. */
+    private static final Pattern SELECTED = Pattern.compile(System.getProperty("raftkv.jepsen.mistakes", ""));
+
+    /** The real runs are planned as in a search of the default length, whenever this test gives up. */
+    private static final Duration USUAL_SEARCH = Duration.ofMinutes(10);
+
     private static final MutatedBuild CORRECT = new MutatedBuild(List.of());
 
     static Stream<Mutant> mistakes() {
-        return Stream.of(Mutants.FOUND, Mutants.NOT_FOUND, ConsensusMistakes.ALL, StoreMistakes.ALL)
+        return Stream.of(
+                        Mutants.FOUND, Mutants.NOT_FOUND, ConsensusMistakes.ALL, StoreMistakes.ALL, ProcessMistakes.ALL)
                 .flatMap(List::stream)
+                .filter(mutant -> SELECTED.matcher(mutant.name()).find())
                 .filter(mutant -> mutant.setting().isEmpty()); // others do not show in servers as they ship
     }
 
@@ -43,12 +65,26 @@ class SearchForMistakesTest {
 
     @ParameterizedTest
     @MethodSource("mistakes")
-    void mistakeIsFoundWithoutAnyFlag(Mutant mutant) {
+    void mistakeIsFoundWithoutAnyFlag(Mutant mutant, @TempDir Path classes) throws IOException {
         var build = mutant.build();
-        var begin = processorTime();
+        var servers =
+                ProcessTrial.of(new ProcessOptions(mutant.program(classes), NetworkKind.PROXY, ClockKind.SERVER, null));
+        var time = new SearchTime();
+        var real = new RealRuns(
+                ProcessDraw.besideSimulation(null),
+                new ProcessTrial(test -> time.ofProcesses(() -> servers.world().apply(test))),
+                1,
+                USUAL_SEARCH,
+                time::elapsed,
+                line -> System.out.println(mutant + ": " + line));
         for (long seed = 1; ; seed++) {
+            var violation = real.runIfDue();
+            if (violation.isPresent()) {
+                confirm(mutant, violation.get(), time.elapsed());
+                return;
+            }
             var broken = build.run(Trial.DRAWN, seed);
-            var elapsed = processorTime().minus(begin);
+            var elapsed = time.elapsed();
             if (!broken.isEmpty()) {
                 note(mutant, "%d | %.1f | %s".formatted(seed, elapsed.toMillis() / 1e3, String.join(", ", broken)));
                 assertThat(CORRECT.run(Trial.DRAWN, seed))
@@ -61,6 +97,21 @@ class SearchForMistakesTest {
                 fail("no violation up to seed %d", seed);
             }
         }
+    }
+
+    private static void confirm(Mutant mutant, TestResult violation, Duration elapsed) {
+        var broken = violation.findings().stream()
+                .filter(finding -> finding.verdict() instanceof Verdict.Invalid)
+                .toList();
+        broken.forEach(
+                finding -> System.out.println(mutant + ": " + finding.verdict().explanation()));
+        String checks = broken.stream().map(Finding::check).collect(Collectors.joining(", "));
+        note(
+                mutant,
+                "processes, %s | %.1f | %s".formatted(violation.spec().workload(), elapsed.toMillis() / 1e3, checks));
+        assertThat(ProcessTrial.of(ProcessOptions.USUAL).run(violation.spec()).findings())
+                .as("what the correct servers break with %s", violation.spec().commandLine("process"))
+                .noneMatch(finding -> finding.verdict() instanceof Verdict.Invalid);
     }
 
     private static void note(Mutant mutant, String result) {
@@ -76,8 +127,30 @@ class SearchForMistakesTest {
         Files.write(Path.of("target", "mistakes.md"), lines);
     }
 
-    /** Of this thread, so that other programs, and other tests beside this one, do not count. */
-    private static Duration processorTime() {
-        return Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
+    /** The time of one search, which one thread performs. */
+    private static final class SearchTime {
+        private final Duration begin = processorTime();
+        private Duration waited = Duration.ZERO;
+
+        Duration elapsed() {
+            return processorTime().minus(begin).plus(waited);
+        }
+
+        /** Performs a real run, one at a time, because those of several searches would slow each other down. */
+        TestResult ofProcesses(Supplier<TestResult> run) {
+            synchronized (SearchTime.class) {
+                long start = System.nanoTime();
+                Duration before = processorTime();
+                TestResult result = run.get();
+                waited = waited.plusNanos(System.nanoTime() - start)
+                        .minus(processorTime().minus(before));
+                return result;
+            }
+        }
+
+        /** Of this thread, so that other programs, and other tests beside this one, do not count. */
+        private static Duration processorTime() {
+            return Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
+        }
     }
 }

@@ -1,0 +1,106 @@
+package io.raftkv.jepsen.process;
+
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.workload.Workloads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Draws tests for servers as processes. There is time for few of them, so the workloads take turns.
+ *
+ * @param workloads at least one
+ * @param faults the names to choose from; a name may be several, joined by {@code +}
+ */
+public record ProcessDraw(List<String> workloads, List<String> faults) {
+
+    /** They use only requests that {@code store} makes, too, so their turn comes last. */
+    private static final Set<String> LIKE_STORE = Set.of("register", "kv", "append", "bank", "set", "stale-read");
+
+    /** The faults that reach code which the simulation lacks: RocksDB, its snapshots, and the connections of peers. */
+    private static final List<String> OF_REAL_PARTS =
+            List.of("kill", "kill-all", "pause", "partition-one", "primaries", "compact", "defragment");
+
+    /** It mounts file systems, so the user must ask for it. */
+    private static final String MOUNTING = "disk-full";
+
+    private static final int MOST_FAULTS = 3;
+    private static final int RACING_CLIENTS = 16;
+
+    /** More than a new server answers. It limits the history on a fast machine. */
+    private static final int FULL_SPEED = 5_000;
+
+    private static final Duration RACE = Duration.ofSeconds(3);
+
+    /** The first workload asks the most questions, and the tester's own gRPC is still slow then. */
+    private static final Duration FIRST_RACE = Duration.ofSeconds(8);
+
+    /** Copies the lists. */
+    public ProcessDraw {
+        workloads = List.copyOf(workloads);
+        faults = List.copyOf(faults);
+    }
+
+    /**
+     * Draws from everything that is possible with these servers.
+     *
+     * @param workload the only workload; null for all
+     * @param nemesis the only faults, as in a {@link TestSpec}; null to draw some
+     */
+    public static ProcessDraw of(ProcessOptions options, @Nullable String workload, @Nullable String nemesis) {
+        return new ProcessDraw(
+                workload == null ? workloadsOf(options.program()) : List.of(workload),
+                nemesis != null
+                        ? List.of(nemesis)
+                        : ProcessWorld.possibleFaults(options).stream()
+                                .filter(name -> !name.equals(MOUNTING))
+                                .toList());
+    }
+
+    /**
+     * Draws what the simulation cannot test in this project's servers.
+     *
+     * @param workload the only workload; null for all
+     */
+    public static ProcessDraw besideSimulation(@Nullable String workload) {
+        return new ProcessDraw(workload == null ? workloadsOf(new Program.RaftKv()) : List.of(workload), OF_REAL_PARTS);
+    }
+
+    private static List<String> workloadsOf(Program program) {
+        return Workloads.all().stream()
+                .map(Workloads.Entry::name)
+                .filter(name -> ProcessWorld.objection(name, program).isEmpty())
+                .sorted(Comparator.comparing(LIKE_STORE::contains))
+                .toList();
+    }
+
+    /** Draws the test of a seed: a cluster under faults. Seed 1 has the first workload. */
+    public TestSpec test(long seed) {
+        var random = new SplittableRandom(seed).split();
+        var names = new ArrayList<>(faults);
+        Collections.shuffle(names, random);
+        return new TestSpec(
+                workloads.get(Math.floorMod(seed - 1, workloads.size())),
+                String.join("+", names.subList(0, Math.min(names.size(), random.nextInt(1, MOST_FAULTS + 1)))),
+                random.nextInt(8) == 0 ? 5 : 3,
+                random.nextInt(3, 13),
+                50 << random.nextInt(4),
+                Duration.ofSeconds(random.nextLong(15, 26)),
+                seed);
+    }
+
+    /**
+     * A test in which many clients ask one server at full speed, so that its threads race. A single server starts soonest.
+     *
+     * @param turn selects the workload, from 0
+     */
+    TestSpec race(int turn, long seed) {
+        Duration time = turn == 0 ? FIRST_RACE : RACE;
+        return new TestSpec(workloads.get(turn % workloads.size()), "none", 1, RACING_CLIENTS, FULL_SPEED, time, seed);
+    }
+}

@@ -1,0 +1,80 @@
+package io.raftkv.jepsen.process;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.TestSpec;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * Runs a test of a search, in which no user has chosen a load that suits the machine. A slow or small machine can make
+ * correct servers miss a time limit, or kill them. Such a violation therefore counts only if a second run has it too, and
+ * the servers started quickly both times. Otherwise the verdict is unknown.
+ *
+ * @param world runs a test once
+ */
+public record ProcessTrial(Function<TestSpec, TestResult> world) {
+
+    private static final Duration QUICK_START = Recovery.LIMIT.dividedBy(4);
+
+    /** Runs tests with these servers, and keeps their output only after a violation. */
+    public static ProcessTrial of(ProcessOptions options) {
+        return new ProcessTrial(test -> ProcessWorld.run(test, test.schedule(), options, line -> {}, true));
+    }
+
+    /**
+     * Runs a test once or twice.
+     *
+     * @throws HarnessException if the test cannot be carried out
+     */
+    public TestResult run(TestSpec test) {
+        TestResult first = world.apply(test);
+        if (isCertain(first)) {
+            return first;
+        }
+        if (!startedQuickly(first)) {
+            return excused(first, "the machine is too slow for a verdict: ");
+        }
+        TestResult second = world.apply(test);
+        boolean failsAgain = second.findings().stream()
+                .anyMatch(finding -> first.findings().stream().anyMatch(finding::failsLike));
+        return second.isViolated() && (isCertain(second) || (failsAgain && startedQuickly(second)))
+                ? second
+                : excused(first, "a second run did not confirm this, so the machine may be the cause: ");
+    }
+
+    /** Whether the conclusion is independent of the machine. */
+    private static boolean isCertain(TestResult result) {
+        return !result.isViolated()
+                || result.findings().stream()
+                        .anyMatch(
+                                finding -> finding.verdict() instanceof Verdict.Invalid && !dependsOnMachine(finding));
+    }
+
+    private static boolean dependsOnMachine(Finding finding) {
+        return finding.verdict() instanceof Verdict.Invalid invalid
+                && switch (finding.check()) {
+                    case "start", "recovery", "processes" -> true;
+                    default -> invalid.kinds().contains("never ends");
+                };
+    }
+
+    /** The history begins when the servers have a leader, and its clock when they are started. */
+    private static boolean startedQuickly(TestResult result) {
+        var events = result.history().events();
+        return !events.isEmpty() && events.getFirst().timeNanos() < QUICK_START.toNanos();
+    }
+
+    private static TestResult excused(TestResult result, String excuse) {
+        String reason = result.history().events().isEmpty() ? "the servers did not start: " : excuse;
+        var findings = result.findings().stream()
+                .map(finding -> dependsOnMachine(finding)
+                        ? new Finding(
+                                finding.check(),
+                                new Verdict.Unknown(reason + finding.verdict().explanation()))
+                        : finding)
+                .toList();
+        return new TestResult(result.spec(), result.schedule(), result.history(), findings);
+    }
+}

@@ -1,0 +1,99 @@
+package io.raftkv.jepsen.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestResult.Finding;
+import io.raftkv.jepsen.run.TestSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** The rules of a search with real processes, with a made-up world and clock. */
+class RealRunsTest {
+
+    private static final Duration SEARCH = Duration.ofMinutes(20);
+    private static final Duration QUICK = Duration.ofSeconds(1);
+    private static final ProcessDraw DRAW = ProcessDraw.besideSimulation(null);
+    private static final Finding GOOD = new Finding("recovery", new Verdict.Valid("in time"));
+    private static final Finding LATE = new Finding("recovery", new Verdict.Invalid("no leader"));
+
+    private final List<TestSpec> tests = new ArrayList<>();
+    private final List<String> lines = new ArrayList<>();
+    private Duration now = Duration.ZERO;
+    private Duration real = Duration.ZERO;
+
+    @Test
+    void everyWorkloadRacesAndThenClustersHaveFaultsInAQuarterOfTheTime() {
+        assertThat(search(test -> result(test, QUICK, GOOD))).isEmpty();
+
+        int workloads = DRAW.workloads().size();
+        assertThat(tests.subList(0, workloads)).extracting(TestSpec::workload).isEqualTo(DRAW.workloads());
+        assertThat(tests.get(workloads).schedule().steps()).isNotEmpty();
+        assertThat(real).isBetween(SEARCH.dividedBy(5), SEARCH.dividedBy(4));
+        assertThat(lines)
+                .hasSameSizeAs(tests)
+                .first()
+                .asString()
+                .endsWith(tests.getFirst().commandLine("process"));
+    }
+
+    @Test
+    void processesThatCannotStartAreSkippedWithOneLine() {
+        assertThat(search(test -> {
+                    throw new HarnessException("cannot start 'java'");
+                }))
+                .isEmpty();
+
+        assertThat(lines).singleElement().asString().contains("skipped", "cannot start 'java'");
+    }
+
+    @Test
+    void missedTimeLimitIsNoViolationOnASlowMachine() {
+        assertThat(search(test -> result(test, Recovery.LIMIT.dividedBy(2), LATE)))
+                .isEmpty();
+
+        assertThat(lines.getFirst()).contains("unknown", "too slow", "no leader");
+    }
+
+    @Test
+    void missedTimeLimitIsAViolationOnlyIfItRepeats() {
+        assertThat(search(test -> result(test, QUICK, tests.size() == 1 ? LATE : GOOD)))
+                .isEmpty();
+
+        assertThat(search(test -> result(test, QUICK, LATE))).isNotEmpty();
+    }
+
+    @Test
+    void wrongAnswerIsAViolationOnAnyMachine() {
+        var wrong = new Finding("set", new Verdict.Invalid("lost"));
+
+        assertThat(search(test -> result(test, Recovery.LIMIT, wrong))).isNotEmpty();
+    }
+
+    private List<TestResult> search(Function<TestSpec, TestResult> world) {
+        var trial = new ProcessTrial(test -> {
+            tests.add(test);
+            now = now.plus(test.time());
+            real = real.plus(test.time());
+            return world.apply(test);
+        });
+        var runs = new RealRuns(DRAW, trial, 1, SEARCH, () -> now, lines::add);
+        var violations = new ArrayList<TestResult>();
+        for (now = Duration.ZERO; now.compareTo(SEARCH) < 0; now = now.plusSeconds(1)) {
+            runs.runIfDue().ifPresent(violations::add);
+        }
+        return violations;
+    }
+
+    private static TestResult result(TestSpec test, Duration start, Finding finding) {
+        var recorder = new Recorder(start::toNanos);
+        recorder.healed();
+        return new TestResult(test, Schedule.NONE, recorder.history(), List.of(finding));
+    }
+}
