@@ -151,6 +151,21 @@ jobs:
           name: search-report
           path: target/search
 
+  threads:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # Two threads race on each class that the threads of a server share.
+      - run: >
+          mvn -B -ntp -pl kv-server -am test -Draftkv.stress.seconds=30
+          -Dtest='*StressTest' -Dsurefire.failIfNoSpecifiedTests=false
+
   nodes:
     runs-on: ubuntu-latest
     timeout-minutes: 90
