@@ -35,6 +35,7 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
             "partition-one",
             "partition-half",
             "primaries",
+            "short-reigns",
             "late-messages",
             "backlog",
             "membership",

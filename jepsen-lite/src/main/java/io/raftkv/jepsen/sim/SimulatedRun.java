@@ -135,6 +135,9 @@ public final class SimulatedRun<A extends Invocation> {
     /** Sets the habits of the clients, before they are started. */
     void setSurroundings(Surroundings newSurroundings) {
         surroundings = newSurroundings;
+        if (!surroundings.equals(Surroundings.USUAL)) {
+            DeposedLeaders.watch(simulation, cluster());
+        }
         if (surroundings.crowd() > 0) {
             servers.addLoyalClients(surroundings.crowd());
         }
