@@ -46,8 +46,12 @@ public record Logins(
                 ? CompletableFuture.completedFuture(null)
                 : createKey();
         return ready.thenCompose(created -> {
+            var state = store.auth();
+            if (tokens.needKey() && state.tokenKey().isEmpty()) { // disabled while the password was being checked
+                return CompletableFuture.failedFuture(new KvException(KvError.AUTH_NOT_ENABLED));
+            }
             try {
-                return CompletableFuture.completedFuture(tokens.issue(user, store.auth()));
+                return CompletableFuture.completedFuture(tokens.issue(user, state));
             } catch (KvException refused) {
                 return CompletableFuture.failedFuture(refused);
             }
