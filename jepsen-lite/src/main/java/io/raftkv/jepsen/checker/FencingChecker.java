@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * can write.
  *
  * <p>{@code acquire} answers a token, which is higher than all earlier ones. {@code write} with a token answers the
- * token of the previous write, or nil if there was none. {@code release} of a token releases the lock.
+ * token of the previous write, or nil if there was none. {@code release} of a token releases the lock. The {@link
+ * HandoverChecker} judges its own operations.
  */
 public final class FencingChecker implements Checker {
 
@@ -53,7 +54,11 @@ public final class FencingChecker implements Checker {
         for (Operation operation : history.operations()) {
             var arguments = new Arguments(operation);
             switch (arguments.function()) {
-                case "acquire", "release" -> {}
+                case "acquire",
+                        "release",
+                        HandoverChecker.HAND_OVER,
+                        HandoverChecker.SETTLE,
+                        HandoverChecker.GIVE_UP -> {}
                 case "write" -> {
                     refused += isStale(operation) ? 1 : 0;
                     if (arguments.isAnswered()) {
@@ -66,6 +71,10 @@ public final class FencingChecker implements Checker {
                 }
                 default -> throw arguments.wrongFunction("acquire, write, release");
             }
+        }
+        Verdict handovers = new HandoverChecker().check(history);
+        if (!(handovers instanceof Verdict.Valid)) {
+            return handovers;
         }
         return writes == 0
                 ? new Verdict.Unknown(holders.size() + " clients acquired the lock, but none of them wrote")

@@ -39,6 +39,20 @@ public record EtcdMessage(Map<?, ?> fields) {
         };
     }
 
+    /** Texts; none if they are left out. */
+    public List<String> texts(String name) {
+        return switch (fields.get(name)) {
+            case null -> List.of();
+            case List<?> list -> list.stream().map(String::valueOf).toList();
+            case Object other -> throw wrong(name, "a list", other);
+        };
+    }
+
+    /** A message; an empty one if it is left out. */
+    public EtcdMessage message(String name) {
+        return fields.containsKey(name) ? messageIn(name, fields.get(name)) : new EtcdMessage(Map.of());
+    }
+
     /** Messages; none if they are left out. */
     public List<EtcdMessage> messages(String name) {
         return switch (fields.get(name)) {

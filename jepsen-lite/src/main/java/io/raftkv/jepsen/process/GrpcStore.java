@@ -43,10 +43,13 @@ import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
 import io.raftkv.jepsen.workload.CompactedException;
 import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Watching;
 import io.raftkv.server.kv.SessionTicket;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +136,19 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
     @Override
     public CompletableFuture<LockResponse> lock(LockRequest request) {
         return call(LockGrpc.getLockMethod(), request);
+    }
+
+    @Override
+    public Optional<Rpc> rpc() {
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
+        return Optional.of(new Rpc(
+                channel,
+                time -> CompletableFuture.runAsync(
+                        () -> {}, CompletableFuture.delayedExecutor(time.toNanos(), TimeUnit.NANOSECONDS)),
+                Duration.ofNanos(timeoutNanos),
+                program instanceof Program.RaftKv));
     }
 
     private <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {

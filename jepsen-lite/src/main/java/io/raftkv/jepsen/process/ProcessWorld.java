@@ -81,7 +81,7 @@ public final class ProcessWorld {
         workplace.atEnd(network::close);
         var clocks = clocksOf(options);
         var disks = disksOf(options.program());
-        this.servers = new RealServers(options, network, clocks, places, spec.nodes());
+        this.servers = new RealServers(options, network, clocks, places, spec.nodes(), workload.rootPassword());
         workplace.atEnd(servers::close);
         workplace.atEnd(executor::shutdownNow);
         this.nemesis = new ProcessNemesis(

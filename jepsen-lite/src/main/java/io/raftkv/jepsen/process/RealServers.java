@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The servers of one cluster as processes: starts and stops them, and asks them for their state. The nemesis and the
@@ -65,7 +66,13 @@ final class RealServers implements Cluster, AutoCloseable {
     private final KvClient asker;
     private final KvClient operator;
 
-    RealServers(ProcessOptions options, Network network, ClockControl clocks, List<Place> all, int founders) {
+    RealServers(
+            ProcessOptions options,
+            Network network,
+            ClockControl clocks,
+            List<Place> all,
+            int founders,
+            @Nullable String rootPassword) {
         this.options = options;
         this.network = network;
         this.clocks = clocks;
@@ -73,8 +80,9 @@ final class RealServers implements Cluster, AutoCloseable {
         all.forEach(place -> places.put(place.id(), place));
         this.founders = all.subList(0, founders);
         this.founders.forEach(place -> wanted.add(place.id()));
-        var config = KvClientConfig.of(
+        var anonymous = KvClientConfig.of(
                 all.stream().map(place -> endpoint(network, place)).toList());
+        var config = rootPassword == null ? anonymous : anonymous.credentials("root", rootPassword);
         this.asker = new KvClient(config.requestTimeout(STATUS_PATIENCE));
         this.operator = new KvClient(config.requestTimeout(CHANGE_PATIENCE));
     }

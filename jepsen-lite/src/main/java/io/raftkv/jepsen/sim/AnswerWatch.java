@@ -3,6 +3,7 @@ package io.raftkv.jepsen.sim;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.workload.UnknownOutcomeException;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.SimulatedCluster;
@@ -99,7 +100,8 @@ final class AnswerWatch {
                 throw thrown; // ends the run like any other exception of a server
             });
         }
-        boolean mayBeLost = asked.arrived <= asked.calmSince && failure instanceof RaftException.OutcomeUnknown;
+        boolean mayBeLost = asked.arrived <= asked.calmSince
+                && (failure instanceof RaftException.OutcomeUnknown || failure instanceof UnknownOutcomeException);
         if (asked.calmSince >= 0 && !mayBeLost && first == null) {
             first = new Neglect(
                     asked,

@@ -19,12 +19,14 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
+import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Watching;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SessionTicket;
 import io.raftkv.server.proto.OpenSession;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -95,5 +97,10 @@ record FrontEnd(ReplicatedStore store, Services services) implements Store {
     @Override
     public CompletableFuture<LockResponse> lock(LockRequest request) {
         return Refusals.told(services.lock(request));
+    }
+
+    @Override
+    public Optional<Rpc> rpc() {
+        return Optional.of(services.rpc());
     }
 }

@@ -40,6 +40,11 @@ final class ServiceEnvironment implements Environment {
         this.isAlive = isAlive;
     }
 
+    /** Whether the server has not stopped since this start. */
+    boolean isAlive() {
+        return isAlive.getAsBoolean();
+    }
+
     /** Suspends or resumes the process. */
     void setPaused(boolean paused) {
         isPaused = paused;

@@ -2,11 +2,13 @@ package io.raftkv.jepsen.sim;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.BindableService;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
 import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Watching;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.Simulation;
@@ -25,6 +27,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The watches, leases, locks and sessions of one server, from a start of the server to its end. */
 final class Services {
@@ -44,6 +48,10 @@ final class Services {
     private final Leases leases;
     private final Waiting waiting;
     private final ReplicatedStore replicated;
+    private final Supplier<List<BindableService>> grpcServices;
+
+    /** Created when it is first used, because most workloads do without it. */
+    private @Nullable Rpc rpc;
 
     Services(
             Simulation simulation,
@@ -66,6 +74,22 @@ final class Services {
         this.leases = new Leases(
                 replicated, store, new CommonLevel(node, replicated), lessor, environment.random(), ELECTION_TIMEOUT);
         this.waiting = new Waiting(new Line(replicated, watches), leases);
+        this.grpcServices = () -> GrpcServices.of(node, store, waiting, environment.random());
+    }
+
+    /** The server's gRPC services. Calls have no deadline here, so their timeout does not matter. */
+    Rpc rpc() {
+        if (rpc == null) {
+            var channel = new SimulatedChannel(simulation, grpcServices.get(), environment::isAlive);
+            rpc = new Rpc(channel, this::after, Duration.ofDays(1), true);
+        }
+        return rpc;
+    }
+
+    private CompletableFuture<Void> after(Duration time) {
+        var over = new CompletableFuture<Void>();
+        simulation.schedule(time.toNanos(), () -> over.complete(null));
+        return over;
     }
 
     /** Suspends or resumes the server's process. */

@@ -6,7 +6,10 @@ import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
+import io.raftkv.client.proto.v3lockpb.LockGrpc;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
+import io.raftkv.client.proto.v3lockpb.LockResponse;
+import io.raftkv.client.proto.v3lockpb.UnlockRequest;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.FencingChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
@@ -17,12 +20,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Clients take turns with one lock, and its holder writes to a key that the lock protects. Each write is guarded: it
  * succeeds only while the holder's key exists, whose create revision is the fencing token. One holder in four never
- * releases the lock, and writes until its lease has ended.
+ * releases the lock, and writes until its lease has ended. In between, clients hand other locks over, see {@link Handovers}.
  */
 final class LockWorkload implements Workload {
 
@@ -47,13 +51,15 @@ final class LockWorkload implements Workload {
     /** Tokens whose writes were refused. */
     private final Set<Long> stale = ConcurrentHashMap.newKeySet();
 
+    private final Handovers<LockResponse> handovers = new Handovers<>(new Locks());
+
     private long lastLease;
 
     @Override
     public Attempt next(RandomGenerator random, int client) {
         Held lock = held.get(client);
         if (lock == null || stale.contains(lock.token)) {
-            return acquire(++lastLease);
+            return random.nextBoolean() ? handovers.next(random) : acquire(++lastLease);
         }
         boolean isForgetful = lock.token % HOLDERS_PER_FORGETFUL_ONE == 0;
         return !isForgetful && random.nextInt(WRITES_PER_RELEASE) == 0 ? release(lock) : write(lock);
@@ -130,11 +136,29 @@ final class LockWorkload implements Workload {
     /** Acquires the lock once more: it must become free even if its holders have not released it. */
     @Override
     public List<Attempt> finalReads() {
-        return List.of(acquire(++lastLease));
+        return Stream.concat(Stream.of(acquire(++lastLease)), handovers.finalReads().stream())
+                .toList();
     }
 
     @Override
     public Checker checker() {
         return new FencingChecker();
+    }
+
+    private static final class Locks implements Handovers.Line<LockResponse> {
+
+        @Override
+        public Call<LockResponse> join(Rpc rpc, ByteString name, long lease) {
+            return rpc.open(
+                    LockGrpc.getLockMethod(),
+                    LockRequest.newBuilder().setName(name).setLease(lease).build());
+        }
+
+        @Override
+        public CompletableFuture<?> leave(Rpc rpc, LockResponse turn) {
+            return rpc.ask(
+                    LockGrpc.getUnlockMethod(),
+                    UnlockRequest.newBuilder().setKey(turn.getKey()).build());
+        }
     }
 }

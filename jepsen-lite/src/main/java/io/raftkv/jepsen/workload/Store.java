@@ -21,6 +21,7 @@ import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
 import io.raftkv.server.kv.SessionTicket;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -80,6 +81,11 @@ public interface Store {
     /** Waits for a lock, at most as long as for any other answer. If the client gives up, it loses its place. */
     default CompletableFuture<LockResponse> lock(LockRequest request) {
         return unsupported("locks");
+    }
+
+    /** The whole gRPC API of the server, if it has one. */
+    default Optional<Rpc> rpc() {
+        return Optional.empty();
     }
 
     private static <T> CompletableFuture<T> unsupported(String what) {

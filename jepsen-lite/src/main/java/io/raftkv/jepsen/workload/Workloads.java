@@ -21,7 +21,8 @@ public final class Workloads {
                     RegisterWorkload::new),
             new Entry(
                     "kv",
-                    "put, get, delete, range and txn on a few keys: linearizable over all keys, in the order of revisions",
+                    "put, get, delete, range and txn on a few keys: linearizable over all keys, in the order of"
+                            + " revisions",
                     KvWorkload::new),
             new Entry(
                     "store",
@@ -49,7 +50,15 @@ public final class Workloads {
             new Entry(
                     "session",
                     "increments that clients repeat until they are acknowledged: each takes effect exactly once",
-                    SessionWorkload::new));
+                    SessionWorkload::new),
+            new Entry(
+                    "election",
+                    "campaigns, proclamations, resignations and observers: the first in the line leads, and only it",
+                    ElectionWorkload::new),
+            new Entry(
+                    "auth",
+                    "users and roles change while clients send requests: exactly those without the right are refused",
+                    AuthWorkload::new));
 
     private Workloads() {}
 

@@ -21,7 +21,8 @@ class MistakesToFindTest {
 
     @Test
     void mistakesFitTheSource() throws IOException {
-        for (Replacement change : CHANGES) {
+        var ofServices = ServiceMistakes.ALL.stream().flatMap(mutant -> mutant.mistake().stream());
+        for (Replacement change : Stream.concat(CHANGES.stream(), ofServices).toList()) {
             String source = change.source(Path.of(".."));
             assertThat(change.applyTo(source)).isNotEqualTo(source);
         }

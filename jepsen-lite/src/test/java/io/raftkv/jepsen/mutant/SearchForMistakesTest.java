@@ -54,7 +54,12 @@ class SearchForMistakesTest {
 
     static Stream<Mutant> mistakes() {
         return Stream.of(
-                        Mutants.FOUND, Mutants.NOT_FOUND, ConsensusMistakes.ALL, StoreMistakes.ALL, ProcessMistakes.ALL)
+                        Mutants.FOUND,
+                        Mutants.NOT_FOUND,
+                        ConsensusMistakes.ALL,
+                        StoreMistakes.ALL,
+                        ProcessMistakes.ALL,
+                        ServiceMistakes.ALL)
                 .flatMap(List::stream)
                 .filter(mutant -> SELECTED.matcher(mutant.name()).find())
                 .filter(mutant -> mutant.setting().isEmpty()); // others do not show in servers as they ship

@@ -26,7 +26,7 @@ class SimulatedWorldTest {
     private static final List<String> DEADLY = List.of("disk-lost-writes");
 
     /** One of this many workloads is tested under each fault. */
-    private static final int WORKLOADS_PER_TURN = 6;
+    private static final int WORKLOADS_PER_TURN = 7;
 
     /**
      * The number of seeds with which each workload runs under each fault, for a full minute. With 0, each fault is

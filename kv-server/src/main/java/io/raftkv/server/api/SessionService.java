@@ -21,6 +21,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Opens sessions, in which clients can safely repeat their writes, and recognizes these writes by their header. */
@@ -32,10 +33,16 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
 
     private final ReplicatedStore store;
     private final CommonLevel level;
-    private final SecureRandom random = new SecureRandom();
+    private final RandomGenerator random;
 
     /** Serves the sessions of this member's cluster. */
     public SessionService(ReplicatedStore store, CommonLevel level) {
+        this(store, level, new SecureRandom());
+    }
+
+    /** The same with a source for the ids of sessions, which must be thread-safe. */
+    public SessionService(ReplicatedStore store, CommonLevel level, RandomGenerator random) {
+        this.random = random;
         this.store = store;
         this.level = level;
     }

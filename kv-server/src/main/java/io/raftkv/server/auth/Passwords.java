@@ -8,6 +8,7 @@ import io.raftkv.server.mvcc.KvException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.random.RandomGenerator;
 
 /**
  * Hashes passwords with bcrypt, in the format of etcd. Both methods take long on purpose, so no thread that serves
@@ -21,8 +22,8 @@ public final class Passwords {
     private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;
 
     private final int cost;
-    private final BCrypt.Hasher hasher =
-            BCrypt.with(VERSION, new SecureRandom(), LongPasswordStrategies.strict(VERSION));
+    private final RandomGenerator random;
+    private final BCrypt.Hasher hasher = BCrypt.with(VERSION, LongPasswordStrategies.strict(VERSION));
     private final BCrypt.Verifyer verifier = BCrypt.verifyer(VERSION, LongPasswordStrategies.truncate(VERSION));
 
     /** The hash of a random password, with the same cost as the others. Created when it is first needed. */
@@ -30,14 +31,28 @@ public final class Passwords {
 
     /** @param cost each increment doubles the time of a hash */
     public Passwords(int cost) {
+        this(cost, new SecureRandom());
+    }
+
+    /** The same with a source for salts, which must be thread-safe, and unpredictable unless it serves a simulation. */
+    public Passwords(int cost, RandomGenerator random) {
         this.cost = cost;
+        this.random = random;
+    }
+
+    private byte[] randomBytes(int count) {
+        var bytes = new byte[count];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    private byte[] salted(byte[] password) {
+        return hasher.hash(cost, randomBytes(BCrypt.SALT_LENGTH), password);
     }
 
     private ByteString nobodysHash() {
         if (nobodysHash.isEmpty()) {
-            var random = new byte[MAX_BYTES / 2];
-            new SecureRandom().nextBytes(random);
-            nobodysHash = ByteString.copyFrom(hasher.hash(cost, random));
+            nobodysHash = ByteString.copyFrom(salted(randomBytes(MAX_BYTES / 2)));
         }
         return nobodysHash;
     }
@@ -49,7 +64,7 @@ public final class Passwords {
             if (bytes.length > MAX_BYTES) {
                 throw new KvException(KvError.PASSWORD_TOO_LONG);
             }
-            return new String(hasher.hash(cost, bytes), StandardCharsets.US_ASCII);
+            return new String(salted(bytes), StandardCharsets.US_ASCII);
         } finally {
             Arrays.fill(bytes, (byte) 0);
         }

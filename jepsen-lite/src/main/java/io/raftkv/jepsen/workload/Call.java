@@ -1,0 +1,111 @@
+package io.raftkv.jepsen.workload;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.raftkv.client.Departure;
+import io.raftkv.client.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+
+/**
+ * A call of an {@link Rpc} with one request and any number of responses. It can outlast the operation that began it.
+ * Thread-safe.
+ *
+ * @param <A> the type of the responses
+ */
+public final class Call<A> {
+
+    private record Wish<A>(Predicate<A> condition, CompletableFuture<A> response) {
+        void offer(A candidate) {
+            if (condition.test(candidate)) {
+                response.complete(candidate);
+            }
+        }
+    }
+
+    private final ClientCall<?, A> call;
+    private final List<A> responses = new CopyOnWriteArrayList<>();
+    private final List<Wish<A>> wishes = new CopyOnWriteArrayList<>();
+
+    /** Completes when the call ends, with the failure of all who still wait for a response. */
+    private final CompletableFuture<Throwable> end = new CompletableFuture<>();
+
+    private Call(ClientCall<?, A> call) {
+        this.call = call;
+    }
+
+    static <Q, A> Call<A> begin(
+            Rpc rpc, MethodDescriptor<Q, A> method, Q request, CallOptions options, Duration pause) {
+        var departure = new Departure();
+        ClientCall<Q, A> sent = rpc.channel().newCall(method, options.withStreamTracerFactory(departure));
+        var call = new Call<>(sent);
+        sent.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(A response) {
+                        call.responses.add(response);
+                        call.wishes.forEach(wish -> wish.offer(response));
+                        if (pause.isZero()) {
+                            sent.request(1);
+                        } else {
+                            var unused = rpc.after(pause).thenRun(() -> sent.request(1));
+                        }
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        call.end.complete(meaningOf(status, departure));
+                    }
+                },
+                new Metadata());
+        sent.request(1);
+        sent.sendMessage(request);
+        if (method.getType().clientSendsOneMessage()) {
+            sent.halfClose();
+        }
+        return call;
+    }
+
+    private static Throwable meaningOf(Status status, Departure departure) {
+        return status.isOk() || Verdict.of(status, departure) == Verdict.UNKNOWN
+                ? new UnknownOutcomeException(status.getCode() + ": " + status.getDescription())
+                : new NotDoneException((departure.isPossible() ? "" : "not sent: ") + status.getDescription());
+    }
+
+    /** The exception of a failed request, without the wrapper that futures add. */
+    static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** The first response. Fails if the call ends without one. */
+    public CompletableFuture<A> first() {
+        return until(response -> true);
+    }
+
+    /** A past or future response that meets a condition. Fails if the call ends without one. */
+    public CompletableFuture<A> until(Predicate<A> condition) {
+        var wish = new Wish<>(condition, new CompletableFuture<A>());
+        wishes.add(wish);
+        responses.forEach(wish::offer);
+        var unused = end.thenAccept(failure -> {
+            responses.forEach(wish::offer);
+            wish.response.completeExceptionally(failure);
+        });
+        return wish.response;
+    }
+
+    /** Ends the call, and returns the responses so far. */
+    public synchronized List<A> cancel() {
+        if (!end.isDone()) {
+            call.cancel("the client waits no longer", null);
+        }
+        return List.copyOf(responses);
+    }
+}

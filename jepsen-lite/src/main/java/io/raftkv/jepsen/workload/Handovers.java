@@ -1,0 +1,212 @@
+package io.raftkv.jepsen.workload;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.client.proto.etcdserverpb.KVGrpc;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
+import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
+import io.raftkv.jepsen.checker.HandoverChecker;
+import io.raftkv.jepsen.workload.Attempt.Answer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Tests that a client which waits for a lock or for the lead gets it when it is free. Each hand-over has a name of its own,
+ * which the holder releases at about the moment at which the next client begins to wait.
+ *
+ * <p>Under faults, no delay proves anything. But nothing else ever happens under that name, so a client that has missed the
+ * release waits for ever. Its call therefore stays open, and is judged after all faults are healed.
+ *
+ * @param <A> the response to a client that has got its turn
+ */
+final class Handovers<A> {
+
+    /** The calls of a lock or an election. */
+    interface Line<A> {
+
+        /** Begins to wait for a turn. */
+        Call<A> join(Rpc rpc, ByteString name, long lease);
+
+        /** Ends a turn. */
+        CompletableFuture<?> leave(Rpc rpc, A turn);
+    }
+
+    /** Longer than any operation, so that these leases end only when they are revoked. */
+    private static final long TTL = 60;
+
+    /** How long an operation waits for something that should happen at once. */
+    static final Duration PATIENCE = Duration.ofMillis(300);
+
+    private static final Duration PROBE = Duration.ofMillis(500);
+    private static final Duration ROUND = Duration.ofSeconds(1);
+
+    /** After the faults, a request that was lost has timed out within so many rounds. */
+    private static final int ROUNDS = 15;
+
+    /** A response that a server owes. The debt also ends if the call fails. */
+    private record Debt(Rpc rpc, String description, CompletableFuture<?> response) {}
+
+    private final Line<A> line;
+    private final Queue<Debt> debts = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger names = new AtomicInteger();
+
+    Handovers(Line<A> line) {
+        this.line = line;
+    }
+
+    /** A name that has not been used. */
+    String newName() {
+        return "turn" + names.incrementAndGet();
+    }
+
+    /** A delay of up to 16 ms. Short ones are more frequent, because a request to a quiet cluster takes about one. */
+    static Duration moment(RandomGenerator random) {
+        return Duration.ofNanos(random.nextLong(2_000_000L << random.nextInt(4)));
+    }
+
+    static CompletableFuture<Long> newLease(Rpc rpc, long ttl) {
+        return rpc.ask(
+                        LeaseGrpc.getLeaseGrantMethod(),
+                        LeaseGrantRequest.newBuilder().setTTL(ttl).build())
+                .thenApply(LeaseGrantResponse::getID);
+    }
+
+    static CompletableFuture<?> revoke(Rpc rpc, long lease) {
+        return rpc.ask(
+                LeaseGrpc.getLeaseRevokeMethod(),
+                LeaseRevokeRequest.newBuilder().setID(lease).build());
+    }
+
+    /** A client that has its turn, and the lease of the next one. */
+    record Pair<A>(ByteString name, A turn, long holder, long next) {}
+
+    /** Takes the turn under a new name. */
+    CompletableFuture<Pair<A>> begin(Rpc rpc, String name) {
+        var bytes = Etcd.bytes(name);
+        var other = newLease(rpc, TTL);
+        return newLease(rpc, TTL)
+                .thenCompose(holder -> line.join(rpc, bytes, holder)
+                        .first()
+                        .thenCombine(other, (turn, next) -> new Pair<>(bytes, turn, holder, next)));
+    }
+
+    /** Revokes both leases, without waiting. */
+    static void end(Rpc rpc, Pair<?> pair) {
+        var unused = revoke(rpc, pair.holder).thenCompose(revoked -> revoke(rpc, pair.next));
+    }
+
+    /** Lets a second client wait, and ends the turn of the first. */
+    Attempt next(RandomGenerator random) {
+        String name = newName();
+        Duration delay = moment(random);
+        boolean isRevoked = random.nextInt(4) == 0;
+        return new Attempt(
+                HandoverChecker.HAND_OVER,
+                name,
+                isRevoked ? "revoke" : "release",
+                store -> Rpc.at(
+                        store,
+                        rpc -> begin(rpc, name).thenCompose(pair -> {
+                            var waiter = line.join(rpc, pair.name, pair.next).first();
+                            return rpc.after(delay).thenCompose(over -> handOver(rpc, pair, waiter, isRevoked));
+                        })));
+    }
+
+    private CompletableFuture<Answer> handOver(Rpc rpc, Pair<A> pair, CompletableFuture<A> waiter, boolean isRevoked) {
+        if (waiter.isDone() && !waiter.isCompletedExceptionally()) {
+            return CompletableFuture.completedFuture(new Answer(HandoverChecker.TOO_EARLY));
+        }
+        CompletableFuture<?> released = isRevoked ? revoke(rpc, pair.holder) : line.leave(rpc, pair.turn);
+        var outcome = waiter.handle((turn, failure) -> failure == null
+                ? HandoverChecker.DONE
+                : String.valueOf(Call.causeOf(failure).getMessage()));
+        String debt = "a client waits for " + pair.name.toStringUtf8() + ", which is free";
+        return released.thenCompose(done -> expect(rpc, debt, outcome, pair, () -> outcome.getNow("")));
+    }
+
+    /** Waits briefly for a response that is due. If it does not arrive, the final reads go on waiting. */
+    CompletableFuture<Answer> expect(
+            Rpc rpc, String debt, CompletableFuture<?> response, Pair<A> pair, Supplier<String> answer) {
+        return rpc.within(PATIENCE, response).thenApply(hasArrived -> {
+            if (!response.isDone()) {
+                debts.add(new Debt(rpc, debt, response));
+                return new Answer("still waiting");
+            }
+            end(rpc, pair);
+            return new Answer(answer.get());
+        });
+    }
+
+    /** The operations after the faults. */
+    List<Attempt> finalReads() {
+        var rounds = new AtomicInteger();
+        return List.of(
+                new Attempt(HandoverChecker.SETTLE, null, null, store -> settle(rounds.incrementAndGet())),
+                new Attempt(
+                        HandoverChecker.GIVE_UP,
+                        null,
+                        null,
+                        store -> store.rpc()
+                                .map(this::giveUp)
+                                .orElseGet(() -> CompletableFuture.completedFuture(new Answer(null)))));
+    }
+
+    /**
+     * Answers the debts that are still open after the last round, and fails in earlier rounds as long as there are any. A
+     * server is excused if it does not answer a linearizable read: it may have stopped, or be no member any more.
+     */
+    private CompletableFuture<Answer> settle(int round) {
+        var waits = List.copyOf(debts).stream().map(this::settle).toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(waits).thenApply(over -> {
+            var open = debts.stream().map(Debt::description).toList();
+            if (!open.isEmpty() && round < ROUNDS) {
+                throw new NotDoneException(open.getFirst());
+            }
+            return new Answer(Map.of("seconds", round * ROUND.toSeconds(), "waiting", open));
+        });
+    }
+
+    private CompletableFuture<?> settle(Debt debt) {
+        if (debt.response.isDone()) {
+            debts.remove(debt);
+            return CompletableFuture.completedFuture(null);
+        }
+        return debt.rpc
+                .within(PROBE, debt.rpc.ask(KVGrpc.getRangeMethod(), Etcd.get("nothing")))
+                .thenCombine(
+                        debt.rpc.within(ROUND, debt.response),
+                        (serves, isPaid) -> (!serves || debt.response.isDone()) && debts.remove(debt));
+    }
+
+    /** Succeeds if a client that stops waiting loses its place. Otherwise the clients behind it would wait for its lease. */
+    private CompletableFuture<Answer> giveUp(Rpc rpc) {
+        String name = newName();
+        return begin(rpc, name).thenCompose(pair -> {
+            var waiter = line.join(rpc, pair.name, pair.next);
+            return requireInLine(rpc, name, 2)
+                    .whenComplete((joined, failure) -> waiter.cancel())
+                    .thenCompose(joined -> requireInLine(rpc, name, 1))
+                    .whenComplete((left, failure) -> end(rpc, pair));
+        });
+    }
+
+    private static CompletableFuture<Answer> requireInLine(Rpc rpc, String name, long clients) {
+        return rpc.after(PATIENCE)
+                .thenCompose(over -> rpc.ask(KVGrpc.getRangeMethod(), Etcd.prefix(name + "/")))
+                .thenApply(read -> {
+                    if (read.getCount() != clients) {
+                        throw new NotDoneException(
+                                read.getCount() + " clients are in the line for " + name + ", and not " + clients);
+                    }
+                    return new Answer(null);
+                });
+    }
+}

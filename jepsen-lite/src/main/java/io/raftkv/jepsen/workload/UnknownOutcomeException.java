@@ -1,0 +1,10 @@
+package io.raftkv.jepsen.workload;
+
+/** It is unknown whether a call of an {@link Rpc} had an effect. */
+public final class UnknownOutcomeException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    UnknownOutcomeException(String reason) {
+        super(reason, null, false, false);
+    }
+}
