@@ -214,6 +214,11 @@ public final class KvServer implements AutoCloseable {
         enrolment.started(identity);
         store.compaction().start(environment);
         parts.run(environment, "free-space", new FreeSpaceWatch(rocks, node));
+        // Without a majority, a member that has crashed cannot apply its log again. Only its store can be recovered.
+        parts.repeat("store-flush", Duration.ofMinutes(1), Duration.ofMinutes(1), () -> {
+            rocks.flushIfThereIsRoom();
+            return true;
+        });
 
         var quota = new SpaceQuota(config.upkeep().quotaBytes(), store::sizeInBytes);
         var replicated = new ReplicatedStore(

@@ -2,6 +2,7 @@ package io.raftkv.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.server.backup.command.Kvutl;
@@ -10,11 +11,14 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,17 +62,13 @@ class DiagnoseTest {
     @ParameterizedTest
     @ValueSource(strings = {"member", "raft/identity", "raft/vote", "store/CURRENT", ".sst"})
     void aDamagedFileIsFoundAndNotRepaired(String ending) throws IOException {
-        for (var file : tree(original)) {
-            var target = copy.resolve(original.relativize(file));
-            if (Files.isDirectory(file)) {
-                Files.createDirectories(target);
-                continue;
-            }
-            var bytes = Files.readAllBytes(file);
-            if (file.toString().endsWith(ending)) {
+        copyTree(original, copy);
+        for (var file : tree(copy)) {
+            if (Files.isRegularFile(file) && file.toString().endsWith(ending)) {
+                var bytes = Files.readAllBytes(file);
                 Arrays.fill(bytes, 0, ending.equals(".sst") ? 8 : bytes.length, (byte) 0xff);
+                Files.write(file, bytes);
             }
-            Files.write(target, bytes);
         }
         var before = state(copy);
 
@@ -80,6 +80,33 @@ class DiagnoseTest {
     void aMissingDirectoryIsNotCreated() {
         assertThat(diagnose(copy.resolve("missing"), 1)).contains("contains no data");
         assertThat(copy).isEmptyDirectory();
+    }
+
+    /** After a lost majority, only the store can be recovered. A copy of a running server's files is as after a crash. */
+    @Test
+    @EnabledIfSystemProperty(named = AutomaticPlaceTest.SLOW, matches = "true")
+    void theStoreOfAQuietServerGetsItsWritesOntoTheDisk() {
+        var place = TestServers.place("n1");
+        try (var servers = new TestServers(copy);
+                var client = TestServers.client(List.of(place))) {
+            servers.form(List.of(place));
+            client.put("key", "value");
+
+            await().atMost(Duration.ofMinutes(3))
+                    .pollInterval(Duration.ofSeconds(10))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .untilAsserted(() -> {
+                        var crashed = Files.createTempDirectory(copy, "crashed");
+                        copyTree(servers.dataDir(place), crashed);
+                        assertThat(diagnose(crashed, 0)).contains("the store has revision 2");
+                    });
+        }
+    }
+
+    private static void copyTree(Path from, Path to) throws IOException {
+        for (var file : tree(from)) {
+            Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     private static String diagnose(Path directory, int expectedCode) {

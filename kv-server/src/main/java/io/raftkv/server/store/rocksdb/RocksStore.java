@@ -88,6 +88,15 @@ public final class RocksStore implements OrderedStore {
         run(RocksDatabase::flush);
     }
 
+    /** Flushes, unless the disk is so full that the small files might not be merged. */
+    public void flushIfThereIsRoom() {
+        run(database -> {
+            if (SpaceLimit.freeBytes(database.directory()) >= SpaceLimit.SCARCE_BYTES) {
+                database.flush();
+            }
+        });
+    }
+
     @Override
     public byte @Nullable [] get(Space space, byte[] key) {
         return get(space, key, RocksDatabase::readOptions);

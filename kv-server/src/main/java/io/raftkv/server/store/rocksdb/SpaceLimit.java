@@ -20,7 +20,7 @@ final class SpaceLimit implements AutoCloseable {
     static final long LEFT_FREE_BYTES = 96L << 20;
 
     /** Below this free space merges may have to wait, so the number of unmerged files must not block writes. */
-    private static final long SCARCE_BYTES = 1L << 30;
+    static final long SCARCE_BYTES = 1L << 30;
 
     /**
      * Added to the limit, because RocksDB stops permanently if a flush reaches it, which must not happen between two
