@@ -184,6 +184,10 @@ class ApplyTest {
         var third = TestServers.place("n3");
         var growth = CompletableFuture.supplyAsync(() -> apply(members(first, second)));
         await().until(() -> lines.stream().anyMatch(line -> line.startsWith("wait for n2 to start")));
+        assertThat(lines.getLast())
+                .contains(
+                        " --listen-peer-urls=" + second.peerUrl(),
+                        " --initial-advertise-peer-urls=" + second.peerUrl());
         servers.start(second, ServerConfig.Start.EXISTING, List.of(first));
         assertThat(growth.join()).isZero();
 

@@ -202,7 +202,7 @@ final class ServerLog {
             end(Problem.NO_LEADER);
         } else if (message.startsWith("lost the leader") || message.startsWith("first start, waiting")) {
             begin(line, null);
-        } else if (message.startsWith("connected to peer")) {
+        } else if (message.startsWith("connected to peer") || message.startsWith("peer removed")) {
             open.keySet()
                     .removeIf(topic -> !topic.peer().isEmpty() && topic.peer().equals(peer(line)));
         } else if (message.equals("stopped")) {
@@ -231,11 +231,11 @@ final class ServerLog {
 
     List<Finding> findings() {
         if (!isRecognized) {
-            return List.of(
-                    new Finding(
-                            Problem.NO_ANSWER,
-                            name + " contains no line of a server",
-                            "pass what the server has written to standard error, such as the output of 'journalctl -u raft-kv'"));
+            return List.of(new Finding(
+                    Problem.NO_ANSWER,
+                    name + " contains no line of a server",
+                    "pass what the server has written to standard error, such as the output of 'journalctl -u"
+                            + " raft-kv'"));
         }
         return open.entrySet().stream()
                 .map(each -> finding(each.getKey().rule(), each.getValue()))

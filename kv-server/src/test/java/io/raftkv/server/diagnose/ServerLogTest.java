@@ -47,6 +47,15 @@ class ServerLogTest {
     }
 
     @Test
+    void aMemberThatWasRemovedIsNotMissed() {
+        assertThat(problems(
+                        STARTED,
+                        line("WARN", "lost connection to peer peer=a lane=consensus"),
+                        line("INFO", "peer removed peer=a")))
+                .isEmpty();
+    }
+
+    @Test
     void neitherTheStartScriptNorQuotedTextIsAProblem() {
         assertThat(problems(
                         STARTED,

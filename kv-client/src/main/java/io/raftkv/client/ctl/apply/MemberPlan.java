@@ -124,7 +124,9 @@ final class MemberPlan {
             if (member == null
                     || (member.name().isEmpty() && member.clientUrls().isEmpty())) {
                 steps.add(Step.waitFor(server.name() + " to start, with an empty data directory and --name="
-                        + server.name() + " --initial-cluster-state=existing --initial-cluster=" + initialCluster()));
+                        + server.name() + " --initial-advertise-peer-urls=" + text(server.peerUrls())
+                        + " --listen-peer-urls=" + text(server.peerUrls())
+                        + " --initial-cluster-state=existing --initial-cluster=" + initialCluster()));
             }
         }
         steps.addAll(removalsOfVoters());

@@ -56,7 +56,16 @@ record Availability(Facts facts, Consumer<Finding> findings) {
                 .map(silence -> silence.metrics().value("etcd_server_has_leader"))
                 .filter(hasLeader -> !hasLeader.isNaN())
                 .toList();
-        if (running.isEmpty()) {
+        var waiting = facts.silent().stream()
+                .filter(silence -> silence.reason().startsWith(Facts.Silence.WAITING))
+                .toList();
+        if (running.isEmpty() && !waiting.isEmpty()) {
+            waiting.forEach(silence -> report(
+                    Problem.NO_ANSWER,
+                    "the server at " + silence.endpoint() + " runs, but is " + silence.reason(),
+                    "if the cluster is new, start all its members. Otherwise first check that their volumes are"
+                            + " mounted, because servers without data can form a new, empty cluster"));
+        } else if (running.isEmpty()) {
             report(
                     Problem.NO_ANSWER,
                     "no server answers: " + reasons,

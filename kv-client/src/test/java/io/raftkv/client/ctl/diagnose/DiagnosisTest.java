@@ -99,6 +99,15 @@ class DiagnosisTest {
     }
 
     @Test
+    void serversThatWaitForTheirPlaceAreNotReportedAsDown() {
+        all.forEach(each -> each.isDown = true);
+        b.failure = Facts.Silence.WAITING + "no cluster found; start [c]";
+
+        assertOnly(Problem.NO_ANSWER, "the server at b:2379 runs, but is not a member yet: no cluster found");
+        assertThat(findings().getFirst().remedy()).doesNotContain("--endpoints");
+    }
+
+    @Test
     void aServerOfAnotherClusterComesBeforeTheMemberThatItReplaces() {
         c.cluster = 2;
 
