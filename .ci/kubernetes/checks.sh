@@ -26,7 +26,9 @@ helm lint --strict --quiet "$chart" --set tls.certManager=true,backup.claimName=
 rendered="$(helm template kv "$chart" --set monitoring.prometheusOperator=true --set-json flags.quota-backend-bytes=8589934592)"
 [[ "$rendered" == *'--quota-backend-bytes=8589934592"'* ]] || fail "a large number in flags is not printed as it is"
 [[ "$rendered" == *'job="raft-kv/kv"'* && "$rendered" != *'job=~'* ]] || fail "the rules are not limited to their release"
-for wrong in replica=5 heap=1Gi tls.secret=a backup.restore=a.db tls.serverSecret=s,backup.claimName=b; do
+[[ "$(helm template kv "$chart" --set 'flags.audit-log-keys={/a/,/b/}')" == *'--audit-log-keys=/a/,/b/"'* ]] ||
+  fail "a list in flags is not joined with commas"
+for wrong in replica=5 flags.a.b=c heap=1Gi tls.secret=a backup.restore=a.db tls.serverSecret=s,backup.claimName=b; do
   ! helm template kv "$chart" --set $wrong >/dev/null 2>&1 || fail "the chart accepts $wrong"
 done
 echo "kubernetes: the chart and the manifests pass"

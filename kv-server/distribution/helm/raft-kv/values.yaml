@@ -8,7 +8,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Further flags of the server, without leading dashes.
+# Further flags of the server, without leading dashes. The items of a list are joined with commas.
 flags:
   auto-compaction-retention: 8
 
@@ -24,13 +24,14 @@ storage:
   size: 20Gi
   className: ""
 
+# Choose before the installation whether members use TLS, because it is part of their URLs. To change it later, restore
+# a backup.
 tls:
   # Let cert-manager create two authorities, and the secrets NAME-server-tls, NAME-peer-tls, NAME-backup-tls and
   # NAME-root-tls. The issuer NAME-client signs the certificates of further clients.
   certManager: false
   # Or name secrets of your own, each with tls.crt, tls.key and ca.crt. The certificate for members must be valid for
   # *.NAME-peers.NAMESPACE.svc.cluster.local, that of the server also for NAME.NAMESPACE.svc.cluster.local.
-  # Choose before the installation whether members use TLS, because it is part of their URLs.
   serverSecret: ""
   peerSecret: ""
   # The client certificate for backups. If the cluster requires users, its user needs the role root.

@@ -98,6 +98,7 @@ spec:
             - --peer-client-cert-auth
             {{- end }}
             {{- range $flag, $value := .Values.flags }}
+            {{- if kindIs "slice" $value }}{{ $value = join "," $value }}{{ end }}
             {{- /* Helm would print a large number with an exponent. */}}
             - {{ printf "--%s=%s" $flag (ternary (toJson $value) (toString $value) (kindIs "float64" $value)) | quote }}
             {{- end }}
