@@ -389,7 +389,7 @@ jobs:
       - run: '"$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba'
       - run: >
           mvn -B -ntp -pl kv-server -am test -Draftkv.place.all=true
-          -Dtest=AutomaticPlaceTest -Dsurefire.failIfNoSpecifiedTests=false
+          -Dtest=AutomaticPlaceTest,DiagnoseTest -Dsurefire.failIfNoSpecifiedTests=false
       - run: mvn -B -ntp package -Dmaven.test.skip=true && kv-server/distribution/image
       # The chart, the manifests and the modules; then a StatefulSet that grows, shrinks, and loses volumes and nodes.
       - run: |
