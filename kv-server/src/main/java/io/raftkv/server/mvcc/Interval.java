@@ -59,7 +59,7 @@ public record Interval(ByteString key, ByteString rangeEnd) {
 
     /** The part of this interval after one of its keys. */
     Interval after(ByteString last) {
-        return new Interval(last.concat(LOWEST_SUFFIX), rangeEnd);
+        return new Interval(last.concat(LOWEST_SUFFIX), isSingleKey() ? endKey() : rangeEnd);
     }
 
     /** A position in {@link Space#KEYS} before all versions of this interval that are not newer than the revision. */

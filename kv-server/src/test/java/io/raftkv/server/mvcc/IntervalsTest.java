@@ -20,6 +20,14 @@ class IntervalsTest {
 
     private final Random random = new Random(1);
 
+    /** Otherwise a deletion in steps of one key goes on with the key that has one more zero byte. */
+    @Test
+    void nothingIsLeftOfASingleKeyAfterThatKey() {
+        var key = ByteString.copyFromUtf8("a");
+
+        assertThat(new Interval(key, ByteString.EMPTY).after(key).isEmpty()).isTrue();
+    }
+
     @Test
     void intervalsAnswerAsTheirKeysWould() {
         for (int round = 0; round < 2_000; round++) {
