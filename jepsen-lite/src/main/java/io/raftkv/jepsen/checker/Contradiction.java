@@ -1,9 +1,11 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.model.EtcdMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +24,21 @@ record Contradiction(
         @Nullable Map<String, Object> right,
         @Nullable EtcdCall because) {
 
+    /** The first finding about any of the items; null if there is none. */
+    static <T, F> @Nullable F first(Iterable<T> items, Function<T, @Nullable F> check) {
+        for (T item : items) {
+            F found = check.apply(item);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
     String explanation() {
-        var lines = new StringBuilder(text).append("\n  cannot be: ").append(Explanations.of(call.operation()));
+        var lines = new StringBuilder(EtcdMessage.legible(text))
+                .append("\n  cannot be: ")
+                .append(Explanations.of(call.operation()));
         if (right != null) {
             lines.append("\n  must be: ").append(Explanations.cut(call.operation(), right.toString()));
         }

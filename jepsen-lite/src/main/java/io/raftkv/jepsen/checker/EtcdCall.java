@@ -1,16 +1,20 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Arguments;
 import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.model.EtcdStore;
 import io.raftkv.jepsen.model.UnsuitableEventException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request of etcd's API in a history.
@@ -23,11 +27,79 @@ record EtcdCall(Operation operation, EtcdMessage request, Map<?, ?> answer, long
 
     private static final String REVISION = "revision";
 
-    private static final Set<String> FUNCTIONS =
-            Set.of("Range", "Put", "DeleteRange", "Txn", "Compact", "LeaseGrant", "LeaseRevoke");
+    /** Requests that read or write keys, and whose answers name the revision at which they did. */
+    private static final Set<String> PLACED = Set.of("Range", "Put", "DeleteRange", "Txn");
 
-    /** Requests that neither read nor write keys. */
-    private static final Set<String> NOT_EXECUTED = Set.of("Compact", "LeaseGrant");
+    private static final Set<String> FUNCTIONS = Set.of(
+            "Range",
+            "Put",
+            "DeleteRange",
+            "Txn",
+            "Compact",
+            "Watch",
+            "LeaseGrant",
+            "LeaseRevoke",
+            "LeaseKeepAlive",
+            "LeaseTimeToLive",
+            "LeaseLeases",
+            "Alarm",
+            "HashKV");
+
+    /** A request, or an operation of a transaction. */
+    record Part(String function, EtcdMessage request) {
+
+        static Part of(EtcdMessage operation) {
+            var only = operation.only();
+            return new Part(only.getKey().substring("request".length()), only.getValue());
+        }
+
+        boolean is(String other) {
+            return function.equals(other);
+        }
+
+        /** The operations of all branches, also of nested transactions. Any other request is its only part. */
+        List<Part> parts() {
+            var all = new ArrayList<Part>();
+            collect(null, all);
+            return all;
+        }
+
+        /** Collects the operations that an answer shows as executed or, without an answer, all of them. */
+        private void collect(@Nullable EtcdMessage answer, List<Part> all) {
+            if (!is("Txn")) {
+                all.add(this);
+            } else if (answer == null) {
+                request.messages("success").forEach(operation -> of(operation).collect(null, all));
+                request.messages("failure").forEach(operation -> of(operation).collect(null, all));
+            } else {
+                var operations = request.messages(answer.isSet("succeeded") ? "success" : "failure");
+                var responses = answer.messages("responses");
+                for (int i = 0; i < Math.min(operations.size(), responses.size()); i++) {
+                    of(operations.get(i)).collect(responses.get(i).only().getValue(), all);
+                }
+            }
+        }
+    }
+
+    /** The requests of a history in the order of their beginnings. Failed ones are included if they have a reason. */
+    static List<EtcdCall> allIn(List<Operation> operations) throws UnsuitableEventException {
+        var calls = new ArrayList<EtcdCall>();
+        for (Operation operation : operations) {
+            if (operation.outcome() != EventType.FAIL) {
+                calls.add(of(operation));
+            } else if (FUNCTIONS.contains(operation.invocation().function())
+                    && operation.invocation().value() instanceof Map<?, ?> request
+                    && Stream.of("etcdserver: ", "raft-kv: ").anyMatch(errorOf(operation)::startsWith)) {
+                calls.add(new EtcdCall(operation, new EtcdMessage(request), Map.of(), 0));
+            }
+        }
+        return calls;
+    }
+
+    private static String errorOf(Operation operation) {
+        Event completion = operation.completion();
+        return completion == null ? "" : Objects.requireNonNullElse(completion.error(), "");
+    }
 
     /** Whether operations have the names of etcd's requests. */
     static boolean areIn(List<Operation> operations) {
@@ -35,7 +107,7 @@ record EtcdCall(Operation operation, EtcdMessage request, Map<?, ?> answer, long
                 .anyMatch(operation -> FUNCTIONS.contains(operation.invocation().function()));
     }
 
-    static EtcdCall of(Operation operation) throws UnsuitableEventException {
+    private static EtcdCall of(Operation operation) throws UnsuitableEventException {
         var arguments = new Arguments(operation);
         if (!FUNCTIONS.contains(arguments.function())) {
             throw arguments.wrongFunction(
@@ -71,7 +143,7 @@ record EtcdCall(Operation operation, EtcdMessage request, Map<?, ?> answer, long
 
     /** Throws an {@link IllegalArgumentException} if a field has no meaning, so that no later method does. */
     private void requireMeaning() {
-        if (!NOT_EXECUTED.contains(function())) {
+        if (PLACED.contains(function()) || is("LeaseRevoke")) {
             EtcdStore.requireMeaning(function(), request);
         }
         request.number(REVISION);
@@ -82,6 +154,46 @@ record EtcdCall(Operation operation, EtcdMessage request, Map<?, ?> answer, long
         return operation.invocation().function();
     }
 
+    boolean is(String other) {
+        return function().equals(other);
+    }
+
+    EtcdMessage response() {
+        return new EtcdMessage(answer);
+    }
+
+    /** Whether the request certainly had no effect, for a reason that is not part of an answer. */
+    boolean hasFailed() {
+        return operation.outcome() == EventType.FAIL;
+    }
+
+    /** Why the request has failed or has no answer; empty if the history does not say. */
+    String error() {
+        return errorOf(operation);
+    }
+
+    boolean isInSession() {
+        return request.fields().containsKey("session");
+    }
+
+    /** The same answer, as if it were that of an earlier attempt. */
+    EtcdCall begunWith(EtcdCall earlier) {
+        var whole = new Operation(earlier.operation.invocation(), earlier.begin(), operation.completion(), end());
+        return new EtcdCall(whole, request, answer, revision);
+    }
+
+    /** See {@link Part#parts}. */
+    List<Part> parts() {
+        return new Part(function(), request).parts();
+    }
+
+    /** The parts that were executed if this is the answer. */
+    List<Part> executed(Map<?, ?> given) {
+        var executed = new ArrayList<Part>();
+        new Part(function(), request).collect(new EtcdMessage(given), executed);
+        return executed;
+    }
+
     boolean isAnswered() {
         return operation.outcome() == EventType.OK;
     }
@@ -89,7 +201,7 @@ record EtcdCall(Operation operation, EtcdMessage request, Map<?, ?> answer, long
     /** Whether the answer names the revision at which the request was executed. */
     boolean hasPlace() {
         // To requests for leases, an etcd answers with the revision of a later moment.
-        return isAnswered() && !function().startsWith("Lease");
+        return isAnswered() && PLACED.contains(function());
     }
 
     boolean isRefused() {
@@ -107,7 +219,7 @@ record EtcdCall(Operation operation, EtcdMessage request, Map<?, ?> answer, long
 
     /** Whether the answer proves that the request has written something. */
     boolean hasWritten() {
-        return isAnswered() && EtcdStore.hasWritten(function(), new EtcdMessage(answer));
+        return isAnswered() && EtcdStore.hasWritten(function(), response());
     }
 
     private static boolean writes(EtcdMessage transaction) {

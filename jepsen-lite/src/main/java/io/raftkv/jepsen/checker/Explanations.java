@@ -3,13 +3,13 @@ package io.raftkv.jepsen.checker;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.model.Register;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,6 @@ final class Explanations {
 
     /** Any operation of a transaction can be the one that matters. */
     private static final int LONGEST_TRANSACTION = 10_000;
-
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private Explanations() {}
 
@@ -107,9 +105,7 @@ final class Explanations {
     }
 
     private static String cut(String whole, int longest) {
-        // The first key of etcd is a zero byte, and other control characters could give orders to a terminal.
-        String text = CONTROL.matcher(whole.replace("\0", "\\0"))
-                .replaceAll(found -> "\\\\u%04X".formatted((int) found.group().charAt(0)));
+        String text = EtcdMessage.legible(whole);
         return text.length() <= longest
                 ? text
                 : text.substring(0, longest / 2) + " ... " + text.substring(text.length() - longest / 2);

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The key of an event names the lease. {@code grant} of a TTL in seconds answers the granted TTL, after all keys of
  * the lease were put at once. {@code keep-alive} answers the TTL, or 0 if the lease has ended. {@code revoke} ends the
- * lease. {@code read} answers the number of keys of each lease that has any: {@code now} and, if it was readable,
+ * lease. {@code time-to-live} answers the remaining whole seconds, or -1 if the lease has ended.
+ * {@code read} answers the number of keys of each lease that has any: {@code now} and, if it was readable,
  * {@code before}, one revision earlier.
  *
  * <p>Times are those of the history. A server's clock may run up to 20 % too fast, and each clock fault may shorten a
@@ -35,6 +36,9 @@ public record LeaseChecker(int keys) implements Checker {
 
     /** The maximum time from the expiry of a lease to the deletion of its keys, after all faults are healed. */
     public static final Duration LONGEST_DELAY = Duration.ofSeconds(10);
+
+    /** A store rounds the remaining time down, and counts it in steps of up to 1.5 s. */
+    private static final long COARSE_SECONDS = 3;
 
     private static final double FASTEST_CLOCK = 1.2;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -53,6 +57,13 @@ public record LeaseChecker(int keys) implements Checker {
     /** An operation that shows that a lease has ended. */
     private record End(String lease, Operation operation) {}
 
+    /** An answer with the seconds that a lease has left, and the last renewal that began before it. */
+    private record Query(
+            Operation operation,
+            long left,
+            Lease lease,
+            @Nullable Operation renewal) {}
+
     @Override
     public String name() {
         return "lease";
@@ -63,6 +74,7 @@ public record LeaseChecker(int keys) implements Checker {
         Map<String, Lease> leases = new TreeMap<>();
         var reads = new ArrayList<Arguments>();
         var ends = new ArrayList<End>();
+        var queries = new ArrayList<Query>();
         for (Operation operation : history.operations()) {
             var arguments = new Arguments(operation);
             String key = operation.invocation().key();
@@ -72,8 +84,23 @@ public record LeaseChecker(int keys) implements Checker {
                 }
             } else if (key == null) {
                 throw arguments.wrongArgument("a lease as key");
+            } else if (arguments.function().equals("time-to-live")) {
+                Lease lease = leases.get(key);
+                if (lease != null && arguments.answer() instanceof Long left) {
+                    queries.add(new Query(operation, left, lease, lease.lastRenewal));
+                    if (left < 0) {
+                        ends.add(new End(key, operation));
+                    }
+                }
             } else {
                 note(arguments, key, leases.computeIfAbsent(key, absent -> new Lease()), ends);
+                if (arguments.function().equals("grant")
+                        && arguments.asked() instanceof Long ttl
+                        && arguments.answer() instanceof Long granted
+                        && granted < Math.max(1, ttl)) {
+                    return Explanations.violation(
+                            "time to live", "lease " + key + " was granted for only " + granted + " s", operation);
+                }
             }
         }
         long healedAt = healedAt(history);
@@ -92,6 +119,10 @@ public record LeaseChecker(int keys) implements Checker {
             if (lease != null && isEarly(end.operation, lease, history)) {
                 return earlyEnd(end, lease);
             }
+        }
+        var wrong = Contradiction.first(queries, query -> violation(query, history));
+        if (wrong != null) {
+            return wrong;
         }
         long granted =
                 leases.values().stream().filter(lease -> lease.grant != null).count();
@@ -125,7 +156,7 @@ public record LeaseChecker(int keys) implements Checker {
                 }
                 return;
             }
-            default -> throw arguments.wrongFunction("grant, keep-alive, revoke, read");
+            default -> throw arguments.wrongFunction("grant, keep-alive, revoke, time-to-live, read");
         }
         if (isRenewal) {
             lease.lastRenewal = operation;
@@ -205,16 +236,45 @@ public record LeaseChecker(int keys) implements Checker {
         if (revocation != null && revocation.invokedAt() < end.completedAt()) {
             return false;
         }
+        return isTooSoon(end, renewal, lease.ttl, history);
+    }
+
+    /** Whether an answer shows less time than the lease must have left. */
+    private static Verdict.@Nullable Invalid violation(Query query, History history) {
+        Operation renewal = query.renewal;
+        Operation operation = query.operation;
+        if (renewal == null || query.left < 0 || renewal.completedAt() > operation.invokedAt()) {
+            return null;
+        }
+        // Any member may answer, and the faults of its clock may have begun long ago.
+        boolean isTooLittle = isTooSoon(operation, renewal, query.lease.ttl - query.left - COARSE_SECONDS, history)
+                && history.events().stream().noneMatch(LeaseChecker::isOfClock);
+        return isTooLittle
+                ? Explanations.violation(
+                        "time to live",
+                        "lease %s with a TTL of %d s has only %d s left soon after a renewal"
+                                .formatted(operation.invocation().key(), query.lease.ttl, query.left),
+                        renewal,
+                        operation)
+                : null;
+    }
+
+    /** Whether no clock can have counted so many seconds from the start of a renewal to the end of an operation. */
+    private static boolean isTooSoon(Operation end, Operation renewal, long seconds, History history) {
         long renewed = renewal.invocation().timeNanos();
-        double shortest = lease.ttl * NANOS_PER_SECOND / FASTEST_CLOCK;
+        double shortest = seconds * NANOS_PER_SECOND / FASTEST_CLOCK;
         if (endOf(end) >= renewed + shortest) {
             return false;
         }
         long clockFaults = history.events().stream()
-                .filter(event -> event.isNemesis() && event.function().startsWith("clock-"))
+                .filter(LeaseChecker::isOfClock)
                 .filter(event -> event.timeNanos() >= renewed && event.timeNanos() <= endOf(end))
                 .count();
         return endOf(end) < renewed + shortest - clockFaults * LOST_PER_CLOCK_FAULT.toNanos();
+    }
+
+    private static boolean isOfClock(Event event) {
+        return event.isNemesis() && event.function().startsWith("clock-");
     }
 
     private static Verdict.Invalid earlyEnd(End end, Lease lease) {

@@ -60,7 +60,7 @@ public record LinearizabilityChecker(Model<?> model, Limits limits) implements C
      */
     public Linearizability judge(History history) throws UnsuitableEventException {
         if (model instanceof MvccModel && EtcdCall.areIn(history.operations())) {
-            return new Reconstruction(history.operations()).judge();
+            return new Reconstruction(history).judge();
         }
         long begun = System.nanoTime();
         Linearizability verdict = judge(model, history, Foresight.ALL_ANSWERS, new Budget(limits));

@@ -4,7 +4,7 @@ import io.raftkv.jepsen.model.EtcdStore;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks whether answered reads of old revisions should have been refused. */
+/** Checks whether answered reads of old revisions and compactions should have been refused. */
 final class OldRevisions {
 
     private final Revisions revisions;
@@ -16,13 +16,26 @@ final class OldRevisions {
     /** The first answer that should have been a refusal; null if there is none. */
     @Nullable
     Contradiction contradiction() {
-        for (EtcdCall read : revisions.readsOfOldRevisions()) {
-            Contradiction found = contradictionOf(read);
-            if (found != null) {
-                return found;
-            }
+        Contradiction found = Contradiction.first(revisions.readsOfOldRevisions(), this::contradictionOf);
+        return found != null ? found : Contradiction.first(revisions.compactions, this::ofCompaction);
+    }
+
+    private @Nullable Contradiction ofCompaction(EtcdCall call) {
+        long asked = call.request().number("revision");
+        if (asked > call.revision()) {
+            return new Contradiction(
+                    "future", call + " is accepted, although revision " + asked + " does not exist", call, null, null);
         }
-        return null;
+        return Contradiction.first(
+                revisions.compactions,
+                earlier -> earlier.end() < call.begin() && earlier.request().number("revision") >= asked
+                        ? new Contradiction(
+                                "compacted",
+                                call + " is accepted, although revision " + asked + " had been compacted",
+                                call,
+                                null,
+                                earlier)
+                        : null);
     }
 
     private @Nullable Contradiction contradictionOf(EtcdCall read) {

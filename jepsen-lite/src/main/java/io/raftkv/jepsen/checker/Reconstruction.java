@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.checker;
 
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.model.EtcdStore;
@@ -10,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +37,42 @@ final class Reconstruction {
     private final Revisions revisions;
     private final Unnumbered unnumbered;
 
+    private final WatchedEvents watches;
+
+    /** The first outcome that is wrong whatever the keys are; null if there is none. */
+    private final @Nullable Contradiction withoutStore;
+
     private long tried;
 
     /** Why there is no verdict; null if there is one. */
     private @Nullable String gaveUp;
 
-    Reconstruction(List<Operation> operations) throws UnsuitableEventException {
-        this.operations = operations.size();
-        this.revisions = new Revisions(operations);
+    Reconstruction(History history) throws UnsuitableEventException {
+        List<Operation> all = history.operations();
+        var repetitions = new Repetitions(EtcdCall.allIn(all));
+        List<EtcdCall> calls = repetitions.merged();
+        this.operations = all.size();
+        this.revisions = new Revisions(calls);
         this.unnumbered = new Unnumbered(revisions);
+        try {
+            this.watches = new WatchedEvents(revisions);
+            this.withoutStore = withoutStore(repetitions, calls, history.events());
+        } catch (IllegalArgumentException malformed) {
+            throw new UnsuitableEventException(0, "expected " + malformed.getMessage());
+        }
+    }
+
+    private static @Nullable Contradiction withoutStore(
+            Repetitions repetitions, List<EtcdCall> calls, List<Event> events) {
+        List<Function<EtcdCall, @Nullable Contradiction>> checks = List.of(
+                Malformed::contradiction,
+                new LeaseAnswers(calls)::contradiction,
+                new AlarmAnswers(calls, events)::contradiction,
+                new Hashes()::contradiction);
+        Contradiction repeated = repetitions.contradiction();
+        return repeated != null
+                ? repeated
+                : Contradiction.first(calls, call -> Contradiction.first(checks, check -> check.apply(call)));
     }
 
     /** The verdict of a {@link StoreChecker}. */
@@ -68,6 +98,11 @@ final class Reconstruction {
     }
 
     private @Nullable Contradiction contradiction() {
+        Contradiction found = withoutStore != null ? withoutStore : rebuild();
+        return found != null ? found : watches.disorder();
+    }
+
+    private @Nullable Contradiction rebuild() {
         var possible = List.of(PossibleStore.FIRST);
         // Answers may show that there were later revisions than those that they name.
         for (long revision = 1;
@@ -102,7 +137,7 @@ final class Reconstruction {
 
         void continueFrom(PossibleStore before) {
             if (revision == EtcdStore.EMPTY.revision()) {
-                BitSet fitted = unnumbered.fitting(before.store(), before.fitted(), null);
+                BitSet fitted = unnumbered.fitting(before.store(), before, null);
                 var first = new PossibleStore(before.store(), before.used(), fitted, null, null);
                 add(first, contradictions(first));
                 return;
@@ -110,7 +145,7 @@ final class Reconstruction {
             for (EtcdCall maker : makers(before)) {
                 tried++;
                 EtcdStore.Result result = maker.executeOn(before.store());
-                BitSet fitted = unnumbered.fitting(result.store(), before.fitted(), maker);
+                BitSet fitted = unnumbered.fitting(result.store(), before, maker);
                 var after = new PossibleStore(result.store(), used(before, maker), fitted, maker, before);
                 var contradictions = new ArrayList<Supplier<Contradiction>>();
                 unnumbered.missed(before, maker).forEach(missed -> contradictions.add(() -> missed));
@@ -120,6 +155,7 @@ final class Reconstruction {
                 }
                 if (result.store().revision() == revision) {
                     contradictions.addAll(contradictions(after));
+                    contradictions.addAll(watches.contradictions(before.store(), maker, result));
                 } else if (maker.hasPlace()) {
                     contradictions.add(() -> new Contradiction(
                             "revision",

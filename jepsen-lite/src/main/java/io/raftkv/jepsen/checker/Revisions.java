@@ -1,9 +1,6 @@
 package io.raftkv.jepsen.checker;
 
-import io.raftkv.jepsen.history.EventType;
-import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.EtcdStore;
-import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,6 +25,7 @@ final class Revisions {
     final List<EtcdCall> unnumbered = new ArrayList<>();
 
     final List<EtcdCall> compactions = new ArrayList<>();
+    final List<EtcdCall> watches = new ArrayList<>();
 
     /** For some revisions, the first answer that shows this or a later one. */
     private final TreeMap<Long, EtcdCall> firstShown = new TreeMap<>();
@@ -35,13 +33,12 @@ final class Revisions {
     /** For the beginnings of some requests, the earliest revision that was shown to this one or a later one. */
     private final TreeMap<Long, Long> earliestShown = new TreeMap<>();
 
-    Revisions(List<Operation> operations) throws UnsuitableEventException {
-        for (Operation operation : operations) {
-            if (operation.outcome() != EventType.FAIL) {
-                arrange(EtcdCall.of(operation));
-            }
-        }
-        executed.values().forEach(calls -> calls.sort(Comparator.comparingLong(EtcdCall::end)));
+    /** For the beginnings of some reads of old revisions, the one from then on that has read the oldest revision. */
+    private final TreeMap<Long, EtcdCall> oldestRead = new TreeMap<>();
+
+    Revisions(List<EtcdCall> calls) {
+        calls.stream().filter(call -> !call.hasFailed()).forEach(this::arrange);
+        executed.values().forEach(same -> same.sort(Comparator.comparingLong(EtcdCall::end)));
         EtcdCall first = null;
         for (var shown : firstShown.descendingMap().entrySet()) {
             first = first == null || shown.getValue().end() < first.end() ? shown.getValue() : first;
@@ -52,12 +49,19 @@ final class Revisions {
             earliest = Math.min(earliest, shown.getValue());
             shown.setValue(earliest);
         }
+        EtcdCall oldest = null;
+        for (var read : oldestRead.descendingMap().entrySet()) {
+            oldest = oldest == null || read.getValue().askedRevision() < oldest.askedRevision()
+                    ? read.getValue()
+                    : oldest;
+            read.setValue(oldest);
+        }
     }
 
     private void arrange(EtcdCall call) {
         boolean isCompaction = call.function().equals("Compact");
         if (call.isRefused()) {
-            if (!isCompaction && EtcdStore.REASONS.contains(call.answer().get(EtcdStore.REFUSED))) {
+            if (call.hasPlace() && EtcdStore.REASONS.contains(call.answer().get(EtcdStore.REFUSED))) {
                 unnumbered.add(call);
             }
             return;
@@ -73,6 +77,15 @@ final class Revisions {
             lookedBack
                     .computeIfAbsent(call.askedRevision(), none -> new ArrayList<>())
                     .add(call);
+            if (!call.isSerializable()) {
+                oldestRead.put(call.begin(), call);
+            }
+        } else if (call.is("Watch") && call.isAnswered()) {
+            watches.add(call);
+        } else if (call.is("LeaseTimeToLive")
+                && call.isAnswered()
+                && call.request().isSet("keys")) {
+            unnumbered.add(call);
         } else if (call.hasPlace()) {
             executed.computeIfAbsent(call.revision(), none -> new ArrayList<>()).add(call);
             if (!call.isSerializable()) {
@@ -106,6 +119,15 @@ final class Revisions {
                 .flatMap(List::stream)
                 .sorted(Comparator.comparingLong(EtcdCall::end))
                 .toList();
+    }
+
+    /**
+     * A read that proves that the store was not compacted up to a revision when a request ended; null if there is none.
+     */
+    @Nullable
+    EtcdCall laterReadBefore(EtcdCall call, long revision) {
+        var read = oldestRead.higherEntry(call.end());
+        return read != null && read.getValue().askedRevision() < revision ? read.getValue() : null;
     }
 
     /** The first answer that shows a revision or a later one; null if none does. */

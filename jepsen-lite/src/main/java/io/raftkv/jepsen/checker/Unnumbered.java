@@ -4,13 +4,15 @@ import io.raftkv.jepsen.model.EtcdStore;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers that do not say at which revision the store gave them: refusals, and those to a LeaseRevoke. Each must fit
- * the store of some revision that existed between the request and its answer.
+ * The answers that do not say at which revision the store gave them: refusals, those to a LeaseRevoke, and the keys
+ * of a lease. Each must fit the store of some revision that existed between the request and its answer.
  */
 final class Unnumbered {
 
@@ -36,14 +38,18 @@ final class Unnumbered {
     /**
      * The answers that fit a store or one of those before it.
      *
-     * @param before those that fit an earlier one
+     * @param last the store before it, with the answers that fit so far; for the first store, that store itself
      * @param maker the request that made the store; null for the first one
      */
-    BitSet fitting(EtcdStore store, BitSet before, @Nullable EtcdCall maker) {
+    BitSet fitting(EtcdStore store, PossibleStore last, @Nullable EtcdCall maker) {
+        BitSet before = last.fitted();
         var fitted = (BitSet) before.clone();
         for (int i = open(before, 0, store); i >= 0; i = open(before, i + 1, store)) {
             Window window = windows.get(i);
-            fitted.set(i, store.revision() <= window.latest && (window.call.equals(maker) || fits(window.call, store)));
+            boolean fits = window.call.is("LeaseTimeToLive")
+                    ? hasKeysOf(window.call, window.earliest < store.revision() ? last.store() : store, store)
+                    : window.call.equals(maker) || fits(window.call, store);
+            fitted.set(i, store.revision() <= window.latest && fits);
         }
         return fitted;
     }
@@ -52,6 +58,25 @@ final class Unnumbered {
     private int open(BitSet fitted, int from, EtcdStore store) {
         int next = fitted.nextClearBit(from);
         return next < windows.size() && windows.get(next).earliest <= store.revision() ? next : -1;
+    }
+
+    /** Whether an answer shows the keys of a lease. An etcd may read them while a write changes one after the other. */
+    private static boolean hasKeysOf(EtcdCall call, EtcdStore before, EtcdStore after) {
+        long lease = call.request().number("ID");
+        List<?> shown = call.response().list("keys");
+        var possible = new HashSet<String>();
+        for (EtcdStore store : List.of(before, after)) {
+            for (EtcdStore.Pair pair : store.pairs().values()) {
+                // Only a pair that both stores have is seen twice.
+                if (pair.lease() == lease
+                        && !possible.add(pair.key())
+                        && pair.equals(before.pairs().get(pair.key()))
+                        && !shown.contains(pair.key())) {
+                    return false;
+                }
+            }
+        }
+        return possible.containsAll(shown) && Set.copyOf(shown).size() == shown.size();
     }
 
     private static boolean fits(EtcdCall call, EtcdStore store) {
@@ -91,6 +116,9 @@ final class Unnumbered {
         EtcdCall call = window.call;
         long to = Math.max(window.earliest, Math.min(window.latest, last.store().revision()));
         String when = " at revision " + window.earliest + (to == window.earliest ? "" : " to " + to);
+        if (call.is("LeaseTimeToLive")) {
+            return new Contradiction("lease", call + " shows other keys than the lease had" + when, call, null, null);
+        }
         return call.isRefused()
                 ? new Contradiction(
                         "refused",

@@ -1,7 +1,10 @@
 package io.raftkv.jepsen.model;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +14,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Every method throws an {@link IllegalArgumentException} if the field has another type.
  */
 public record EtcdMessage(Map<?, ?> fields) {
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+
+    private static final Pattern PADDING = Pattern.compile("_{100,}");
+
+    /** Prepares a text with keys and values for people: escapes control characters, and shortens long padding. */
+    public static String legible(String text) {
+        // The first key of etcd is a zero byte, and other control characters could give orders to a terminal.
+        String shortened =
+                PADDING.matcher(text).replaceAll(run -> "_{" + run.group().length() + " times}");
+        return CONTROL.matcher(shortened.replace("\0", "\\0"))
+                .replaceAll(found -> "\\\\u%04X".formatted((int) found.group().charAt(0)));
+    }
 
     /** A text, a key or the name of an enum value; empty if it is left out. */
     public String text(String name) {
@@ -41,11 +56,7 @@ public record EtcdMessage(Map<?, ?> fields) {
 
     /** Texts; none if they are left out. */
     public List<String> texts(String name) {
-        return switch (fields.get(name)) {
-            case null -> List.of();
-            case List<?> list -> list.stream().map(String::valueOf).toList();
-            case Object other -> throw wrong(name, "a list", other);
-        };
+        return list(name).stream().map(String::valueOf).toList();
     }
 
     /** A message; an empty one if it is left out. */
@@ -55,12 +66,28 @@ public record EtcdMessage(Map<?, ?> fields) {
 
     /** Messages; none if they are left out. */
     public List<EtcdMessage> messages(String name) {
+        List<?> items = list(name);
+        var messages = new ArrayList<EtcdMessage>(items.size());
+        for (Object item : items) {
+            messages.add(messageIn(name, item));
+        }
+        return Collections.unmodifiableList(messages);
+    }
+
+    /** A repeated field; empty if it is left out. */
+    public List<?> list(String name) {
         return switch (fields.get(name)) {
             case null -> List.of();
-            case List<?> list ->
-                list.stream().map(item -> messageIn(name, item)).toList();
+            case List<?> list -> list;
             case Object other -> throw wrong(name, "a list", other);
         };
+    }
+
+    /** Whether the interval that the fields {@code key} and {@code rangeEnd} describe contains a key. */
+    public boolean covers(String key) {
+        String from = text("key");
+        String to = text("rangeEnd");
+        return to.isEmpty() ? key.equals(from) : key.compareTo(from) >= 0 && (to.equals("\0") || key.compareTo(to) < 0);
     }
 
     /** The only field of a message that holds one of several messages, such as an operation of a transaction. */

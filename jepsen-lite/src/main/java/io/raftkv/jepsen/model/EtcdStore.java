@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * members.
  *
  * <p>Requests and answers are {@linkplain EtcdMessage etcd's messages as plain data}, without headers. Keys and values
- * are ASCII.
+ * have one character for each byte.
  *
  * @param revision 1 at first; each request that writes raises it by one
  * @param pairs the existing keys
@@ -49,7 +49,8 @@ public record EtcdStore(long revision, SortedMap<String, Pair> pairs) {
         /** What comparisons see in place of a key that does not exist. */
         private static final Pair ABSENT = new Pair("", "", 0, 0, 0, 0);
 
-        private Map<String, Object> plain(boolean withValue) {
+        /** The pair as an answer shows it. */
+        public Map<String, Object> plain(boolean withValue) {
             var fields = new Answer()
                     .with("key", key)
                     .with("createRevision", createRevision)

@@ -14,24 +14,35 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
 import io.raftkv.client.Departure;
 import io.raftkv.client.Verdict;
+import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
+import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.CompactionResponse;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeResponse;
+import io.raftkv.client.proto.etcdserverpb.HashKVRequest;
+import io.raftkv.client.proto.etcdserverpb.HashKVResponse;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseLeasesResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
+import io.raftkv.client.proto.etcdserverpb.RangeStreamResponse;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
@@ -42,12 +53,14 @@ import io.raftkv.client.proto.v3lockpb.LockGrpc;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
 import io.raftkv.jepsen.workload.CompactedException;
+import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Watching;
 import io.raftkv.server.kv.SessionTicket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +93,32 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
     }
 
     @Override
+    public CompletableFuture<List<RangeResponse>> rangeStream(RangeRequest request) {
+        var departure = new Departure();
+        var result = new CompletableFuture<List<RangeResponse>>();
+        ClientCalls.asyncServerStreamingCall(
+                channel.newCall(KVGrpc.getRangeStreamMethod(), options(departure)), request, new StreamObserver<>() {
+                    private final List<RangeResponse> parts = new ArrayList<>();
+
+                    @Override
+                    public void onNext(RangeStreamResponse part) {
+                        parts.add(part.getRangeResponse());
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        result.completeExceptionally(meaningOf(failure, departure));
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        result.complete(parts);
+                    }
+                });
+        return result;
+    }
+
+    @Override
     public CompletableFuture<PutResponse> put(PutRequest request) {
         return call(KVGrpc.getPutMethod(), request);
     }
@@ -107,10 +146,33 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
 
     @Override
     public CompletableFuture<PutResponse> put(PutRequest request, SessionTicket ticket) {
+        return call(with(ticket), KVGrpc.getPutMethod(), request);
+    }
+
+    @Override
+    public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, SessionTicket ticket) {
+        return call(with(ticket), KVGrpc.getDeleteRangeMethod(), request);
+    }
+
+    @Override
+    public CompletableFuture<TxnResponse> txn(TxnRequest request, SessionTicket ticket) {
+        return call(with(ticket), KVGrpc.getTxnMethod(), request);
+    }
+
+    private Channel with(SessionTicket ticket) {
         var header = new Metadata();
         header.put(SESSION, ticket.toString());
-        var withHeader = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(header));
-        return call(withHeader, KVGrpc.getPutMethod(), request);
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(header));
+    }
+
+    @Override
+    public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
+        return call(MaintenanceGrpc.getAlarmMethod(), request);
+    }
+
+    @Override
+    public CompletableFuture<HashKVResponse> hashKv(HashKVRequest request) {
+        return call(MaintenanceGrpc.getHashKVMethod(), request);
     }
 
     @Override
@@ -126,6 +188,21 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
     @Override
     public CompletableFuture<LeaseKeepAliveResponse> keepAlive(LeaseKeepAliveRequest request) {
         return call(LeaseGrpc.getLeaseKeepAliveMethod(), request);
+    }
+
+    @Override
+    public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+        return caughtUp().thenCompose(done -> call(LeaseGrpc.getLeaseTimeToLiveMethod(), request));
+    }
+
+    @Override
+    public CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request) {
+        return caughtUp().thenCompose(done -> call(LeaseGrpc.getLeaseLeasesMethod(), request));
+    }
+
+    /** An etcd answers questions about leases from a state that may be stale, unless a linearizable read precedes them. */
+    private CompletableFuture<?> caughtUp() {
+        return program instanceof Program.RaftKv ? CompletableFuture.completedFuture(null) : range(Etcd.get("nothing"));
     }
 
     @Override
@@ -160,10 +237,7 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
             channel.resetConnectBackoff();
         }
         var departure = new Departure();
-        var options = CallOptions.DEFAULT
-                .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
-                .withStreamTracerFactory(departure);
-        ListenableFuture<A> answer = ClientCalls.futureUnaryCall(calls.newCall(method, options), request);
+        ListenableFuture<A> answer = ClientCalls.futureUnaryCall(calls.newCall(method, options(departure)), request);
         var result = new CompletableFuture<A>();
         Futures.addCallback(
                 answer,
@@ -180,6 +254,12 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
                 },
                 MoreExecutors.directExecutor());
         return result;
+    }
+
+    private CallOptions options(Departure departure) {
+        return CallOptions.DEFAULT
+                .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
+                .withStreamTracerFactory(departure);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.grpc.Channel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
-import io.raftkv.client.proto.etcdserverpb.WatchProgressRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.jepsen.workload.NotDoneException;
@@ -17,12 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A watch of limited duration at one server. While the client pauses, the server must keep its events. */
+/** A stream of watches of limited duration at one server. While the client pauses, the server must keep its events. */
 final class GrpcWatch implements ClientResponseObserver<WatchRequest, WatchResponse> {
-
-    private static final WatchRequest ASK_FOR_PROGRESS = WatchRequest.newBuilder()
-            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-            .build();
 
     private final Watching watching;
     private final List<WatchResponse> read = new ArrayList<>();
@@ -39,10 +34,8 @@ final class GrpcWatch implements ClientResponseObserver<WatchRequest, WatchRespo
     static CompletableFuture<List<WatchResponse>> begin(Channel channel, Watching watching) {
         var watch = new GrpcWatch(watching);
         WatchGrpc.newStub(channel).watch(watch);
-        watch.send(
-                WatchRequest.newBuilder().setCreateRequest(watching.request()).build());
-        watch.send(ASK_FOR_PROGRESS);
-        after(watching.time().dividedBy(2), () -> watch.send(ASK_FOR_PROGRESS));
+        watching.atStart().forEach(watch::send);
+        after(watching.time().dividedBy(2), () -> watching.atHalfTime().forEach(watch::send));
         after(watching.time(), watch::end);
         return watch.outcome;
     }
@@ -71,7 +64,7 @@ final class GrpcWatch implements ClientResponseObserver<WatchRequest, WatchRespo
             }
             read.add(response);
         }
-        if (response.getCanceled()) {
+        if (watching.endsWith(response)) {
             end();
         } else if (watching.pause().isPositive()) {
             after(watching.pause(), () -> requests().request(1));

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.report;
 
 import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.model.EtcdMessage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,7 +51,7 @@ final class Words {
                 map.entrySet().stream()
                         .map(entry -> value(entry.getKey()) + ": " + value(entry.getValue()))
                         .collect(Collectors.joining(", ", "{", "}"));
-            default -> value.toString().replace("\0", "\\0"); // etcd's first key, which no page can show
+            default -> EtcdMessage.legible(value.toString()); // no page can show control characters
         };
     }
 

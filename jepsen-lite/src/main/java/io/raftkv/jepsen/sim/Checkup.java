@@ -5,6 +5,7 @@ import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
@@ -17,6 +18,7 @@ import io.raftkv.server.kv.SessionTicket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Asks one server for everything that the store offers, and compares the answers with what they must be. For a time without
@@ -41,6 +43,11 @@ final class Checkup {
 
     /** More than any part of a server handles in one step. */
     private static final int MANY = 1_100;
+
+    // The ids of watches.
+    private static final long ALL_WATCHES = -1;
+    private static final long CANCELLED = 7;
+    private static final long NOTIFIED = 8;
 
     private static final int PUTS_PER_TRANSACTION = 50;
 
@@ -69,8 +76,9 @@ final class Checkup {
         var watched = asked("watch")
                 .watch(new Watching(
                         WatchCreateRequest.newBuilder().setKey(Etcd.bytes(key)).build(), WATCH, PAUSE));
-        return asked("delete")
-                .deleteRange(Etcd.delete(key))
+        var idle = watchIdly();
+        var aging = newLease();
+        return aging.thenCompose(granted -> asked("delete").deleteRange(Etcd.delete(key)))
                 .thenCompose(deleted -> newLease())
                 .thenCompose(this::useLease)
                 .thenCompose(done -> repeatWrite())
@@ -81,7 +89,18 @@ final class Checkup {
                     return watched;
                 })
                 .thenAccept(this::requireAllEvents)
+                .thenCompose(done -> idle)
+                .thenAccept(Checkup::requireAllResponses)
+                .thenCompose(done -> aging.thenCompose(this::requireAged))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(RaftNode.causeOf(failure))));
+    }
+
+    /** The client does not pause, because a server leaves out the progress for a client that is not ready. */
+    private CompletableFuture<List<WatchResponse>> watchIdly() {
+        var idle = WatchCreateRequest.newBuilder().setKey(Etcd.bytes(key + "-idle"));
+        var cancelled = idle.setWatchId(CANCELLED).build();
+        var notified = idle.setWatchId(NOTIFIED).setProgressNotify(true).build();
+        return store.watch(new Watching(notified, WATCH, Duration.ZERO, List.of(cancelled), List.of(CANCELLED)));
     }
 
     private RuntimeException named(Throwable failure) {
@@ -202,12 +221,37 @@ final class Checkup {
                 .thenAccept(read -> require(read.getCount() == expected, read.getCount() + " of " + expected));
     }
 
+    /** The lease was granted at the beginning of the watch. */
+    private CompletableFuture<?> requireAged(long lease) {
+        var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+        return asked("ask for the time of a lease")
+                .timeToLive(request)
+                .thenCompose(left -> revoke(lease).thenAccept(revoked -> {
+                    if (left.getTTL() >= TTL_SECONDS) {
+                        throw new IllegalStateException("a lease still had its whole time after a while");
+                    }
+                }));
+    }
+
+    private static void requireAllResponses(List<WatchResponse> responses) {
+        requireAny(responses, CANCELLED, WatchResponse::getCanceled, "a watch was not cancelled");
+        requireAny(responses, NOTIFIED, response -> !response.getCreated(), "an idle watch reported no progress");
+        requireAny(responses, ALL_WATCHES, response -> true, "a request for progress got no answer");
+    }
+
     private void requireAllEvents(List<WatchResponse> responses) {
         long events =
                 responses.stream().mapToLong(WatchResponse::getEventsCount).sum();
         if (events != 4) {
             throw new IllegalStateException(
                     "a watch has seen " + events + " of 4 events within " + WATCH.toMillis() + " ms");
+        }
+    }
+
+    private static void requireAny(
+            List<WatchResponse> responses, long id, Predicate<WatchResponse> wanted, String otherwise) {
+        if (responses.stream().filter(response -> response.getWatchId() == id).noneMatch(wanted)) {
+            throw new IllegalStateException(otherwise + " within " + WATCH.toMillis() + " ms");
         }
     }
 

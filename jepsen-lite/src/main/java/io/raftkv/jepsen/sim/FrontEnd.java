@@ -1,15 +1,23 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
+import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.CompactionResponse;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeResponse;
+import io.raftkv.client.proto.etcdserverpb.HashKVRequest;
+import io.raftkv.client.proto.etcdserverpb.HashKVResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseLeasesResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
@@ -22,9 +30,14 @@ import io.raftkv.client.proto.v3lockpb.LockResponse;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Watching;
+import io.raftkv.server.kv.RangeParts;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SessionTicket;
+import io.raftkv.server.mvcc.AnswerRoom;
+import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.OpenSession;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +47,33 @@ import java.util.concurrent.CompletableFuture;
  * had an effect.
  */
 record FrontEnd(ReplicatedStore store, Services services) implements Store {
+    /** So small that a few keys need several parts. */
+    private static final long PART_BYTES = 32;
+
+    /** Long enough for other clients to write. */
+    private static final Duration BETWEEN_PARTS = Duration.ofMillis(5);
 
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
         return Refusals.told(store.range(request));
+    }
+
+    @Override
+    public CompletableFuture<List<RangeResponse>> rangeStream(RangeRequest request) {
+        try {
+            return Refusals.told(rest(store.rangeInParts(request, PART_BYTES), new ArrayList<>()));
+        } catch (KvException refused) {
+            return Refusals.told(CompletableFuture.failedFuture(refused));
+        }
+    }
+
+    private CompletableFuture<List<RangeResponse>> rest(RangeParts parts, List<RangeResponse> read) {
+        return parts.next(AnswerRoom.UNLIMITED).thenCompose(part -> {
+            read.add(part);
+            return parts.hasNext()
+                    ? services.ifAliveAfter(BETWEEN_PARTS).thenCompose(later -> rest(parts, read))
+                    : CompletableFuture.completedFuture(read);
+        });
     }
 
     @Override
@@ -71,6 +107,31 @@ record FrontEnd(ReplicatedStore store, Services services) implements Store {
     }
 
     @Override
+    public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, SessionTicket ticket) {
+        return Refusals.told(store.in(ticket).deleteRange(request));
+    }
+
+    @Override
+    public CompletableFuture<TxnResponse> txn(TxnRequest request, SessionTicket ticket) {
+        return Refusals.told(store.in(ticket).txn(request));
+    }
+
+    @Override
+    public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
+        return Refusals.told(services.alarms().request(request));
+    }
+
+    @Override
+    public CompletableFuture<HashKVResponse> hashKv(HashKVRequest request) {
+        return Refusals.told(store.hash(request.getRevision()))
+                .thenApply(hash -> HashKVResponse.newBuilder()
+                        .setHash(hash.hash())
+                        .setCompactRevision(hash.compactedRevision())
+                        .setHashRevision(hash.revision())
+                        .build());
+    }
+
+    @Override
     public CompletableFuture<List<WatchResponse>> watch(Watching watching) {
         return services.watch(watching);
     }
@@ -87,6 +148,16 @@ record FrontEnd(ReplicatedStore store, Services services) implements Store {
                         .setID(request.getID())
                         .setTTL(ttl)
                         .build());
+    }
+
+    @Override
+    public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+        return Refusals.told(services.leases().timeToLive(request, store.caller(), AnswerRoom.UNLIMITED));
+    }
+
+    @Override
+    public CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request) {
+        return Refusals.told(services.leases().all(store.caller(), AnswerRoom.UNLIMITED));
     }
 
     @Override

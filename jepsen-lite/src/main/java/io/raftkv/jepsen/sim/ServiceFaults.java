@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.client.proto.etcdserverpb.AlarmMember;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
@@ -11,7 +12,6 @@ import io.raftkv.raft.sim.Target;
 import io.raftkv.server.proto.InternalRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 final class ServiceFaults {
 
     /** Any member will do, because the alarm of one stops the writes of all. */
-    private static final long ALARMED_MEMBER = 1;
+    private static final AlarmMember ALARM =
+            AlarmMember.newBuilder().setMemberID(1).setAlarm(AlarmType.NOSPACE).build();
 
     private static final long BETWEEN_LOOKS_NANOS = 250_000_000;
 
@@ -28,6 +29,7 @@ final class ServiceFaults {
     private final Crowd crowd;
     private boolean isAlarmWanted;
     private boolean isAlarmWatched;
+    private boolean isHealed;
 
     ServiceFaults(Simulation simulation, SimulatedServers servers, Crowd crowd) {
         this.simulation = simulation;
@@ -50,19 +52,21 @@ final class ServiceFaults {
         };
     }
 
-    /** Stops the extra clients, and clears the alarm. */
+    /** Stops the extra clients, and clears all alarms, also those that clients have raised. */
     void heal() {
         crowd.leave();
         isAlarmWanted = false;
+        isHealed = true;
+        startWatching();
     }
 
     private BooleanSupplier raiseAlarm() {
         isAlarmWanted = true;
-        if (!isAlarmWatched) {
-            isAlarmWatched = true;
-            watchAlarm();
-        }
-        return anyLeader().map(leader -> change(leader, AlarmAction.ACTIVATE)).orElse(noEffect());
+        startWatching();
+        return servers.cluster().leaders().stream()
+                .findFirst()
+                .map(leader -> change(leader, AlarmAction.ACTIVATE, ALARM))
+                .orElse(noEffect());
     }
 
     private BooleanSupplier clearAlarm() {
@@ -70,25 +74,30 @@ final class ServiceFaults {
         return noEffect();
     }
 
-    /** Clears the alarm again and again, because a delayed request may still raise it. */
-    private void watchAlarm() {
-        if (!isAlarmWanted) {
-            anyLeader().filter(servers::hasAlarm).ifPresent(leader -> {
-                var unused = change(leader, AlarmAction.DEACTIVATE);
-            });
+    private void startWatching() {
+        if (!isAlarmWatched) {
+            isAlarmWatched = true;
+            watchAlarms();
         }
-        simulation.schedule(BETWEEN_LOOKS_NANOS, this::watchAlarm);
     }
 
-    private Optional<Long> anyLeader() {
-        return servers.cluster().leaders().stream().findFirst();
+    /** Clears alarms again and again, because a delayed request may still raise one. A leader may be a deposed one. */
+    private void watchAlarms() {
+        for (long leader : servers.cluster().leaders()) {
+            for (AlarmMember alarm : servers.alarmsOf(leader)) {
+                if (alarm.equals(ALARM) ? !isAlarmWanted : isHealed) {
+                    var unused = change(leader, AlarmAction.DEACTIVATE, alarm);
+                }
+            }
+        }
+        simulation.schedule(BETWEEN_LOOKS_NANOS, this::watchAlarms);
     }
 
-    private BooleanSupplier change(long leader, AlarmAction action) {
+    private BooleanSupplier change(long leader, AlarmAction action, AlarmMember alarm) {
         var request = AlarmRequest.newBuilder()
                 .setAction(action)
-                .setMemberID(ALARMED_MEMBER)
-                .setAlarm(AlarmType.NOSPACE);
+                .setMemberID(alarm.getMemberID())
+                .setAlarm(alarm.getAlarm());
         var answer = servers.replicated(leader)
                 .propose(InternalRequest.newBuilder().setAlarm(request).build(), AlarmResponse.class);
         return () -> answer.isDone() && !answer.isCompletedExceptionally();

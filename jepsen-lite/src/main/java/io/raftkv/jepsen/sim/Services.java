@@ -22,6 +22,7 @@ import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.proto.OpenSession;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
+import io.raftkv.server.upkeep.Alarms;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class Services {
 
     private static final long MAX_ANSWER_BYTES = 1 << 20;
-    private static final Watches.Settings WATCH_SETTINGS = new Watches.Settings(Duration.ofMillis(500), 4096);
+
+    /** Fragments are so small that the events of one transaction may need several. */
+    private static final Watches.Settings WATCH_SETTINGS = new Watches.Settings(Duration.ofMillis(500), 64);
 
     /** The election timeout of every simulated server. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
@@ -46,6 +49,7 @@ final class Services {
     private final ServiceEnvironment environment;
     private final Watches watches;
     private final Leases leases;
+    private final Alarms alarms;
     private final Waiting waiting;
     private final ReplicatedStore replicated;
     private final Supplier<List<BindableService>> grpcServices;
@@ -73,6 +77,7 @@ final class Services {
         store.listenToLeases(lessor);
         this.leases = new Leases(
                 replicated, store, new CommonLevel(node, replicated), lessor, environment.random(), ELECTION_TIMEOUT);
+        this.alarms = new Alarms(replicated, store, new CommonLevel(node, replicated));
         this.waiting = new Waiting(new Line(replicated, watches), leases);
         this.grpcServices = () -> GrpcServices.of(node, store, waiting, environment.random());
     }
@@ -103,6 +108,21 @@ final class Services {
 
     CompletableFuture<OpenSession> openSession() {
         return replicated.openSession(environment.random().nextLong());
+    }
+
+    /** Completes after a time, but never if the server stops first. */
+    CompletableFuture<?> ifAliveAfter(Duration time) {
+        var passed = new CompletableFuture<Duration>();
+        simulation.schedule(time.toNanos(), () -> {
+            if (environment.isAlive()) {
+                passed.complete(time);
+            }
+        });
+        return passed;
+    }
+
+    Alarms alarms() {
+        return alarms;
     }
 
     Leases leases() {

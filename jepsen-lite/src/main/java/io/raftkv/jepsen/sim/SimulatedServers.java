@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.sim;
 
 import com.google.protobuf.ByteString;
+import io.raftkv.client.proto.etcdserverpb.AlarmMember;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
@@ -16,6 +17,7 @@ import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.kv.SpaceQuota;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.mvcc.RequestChecker;
@@ -23,6 +25,7 @@ import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.memory.MemoryStore;
+import io.raftkv.server.upkeep.QuotaWatch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +66,9 @@ public final class SimulatedServers implements Servers<Attempt> {
     private final Map<Long, Services> services = new HashMap<>();
     private final Map<String, RandomGenerator> randoms = new HashMap<>();
     private int checkups;
+
+    /** One server is enough to check the quota. */
+    private boolean hasKeptQuota;
 
     /**
      * Starts {@code nodes} servers of a build. Several clusters can share one simulation, and with it one time.
@@ -144,7 +150,24 @@ public final class SimulatedServers implements Servers<Attempt> {
     @Override
     public CompletableFuture<?> checkUp(long server) {
         boolean isThorough = randomOf("checkups").nextInt(THOROUGH_CHECKUP) == 0;
-        return new Checkup(store(server), "checkup/" + checkups++, isThorough).begin();
+        String key = "checkup/" + checkups++;
+        var checkup = new Checkup(store(server), key, isThorough);
+        if (hasKeptQuota) {
+            return checkup.begin();
+        }
+        return checkQuota(server, key + "-quota").thenCompose(done -> {
+            hasKeptQuota = true;
+            return checkup.begin();
+        });
+    }
+
+    /** Gives the server a quota, but only for the requests of this checkup. */
+    private CompletableFuture<?> checkQuota(long server, String key) {
+        MvccStore store = storeOf(server);
+        var quota = new SpaceQuota(store.sizeInBytes() + QuotaCheckup.ROOM_BYTES, store::sizeInBytes);
+        var unused = new QuotaWatch(store, quota, servicesOf(server).alarms(), server); // raises the alarm
+        var limited = new FrontEnd(replicated(server, quota), servicesOf(server));
+        return new QuotaCheckup(limited, server, key, randomOf("checkups")).begin();
     }
 
     /** The client interface of a running server. It stops working when the server stops. */
@@ -154,12 +177,17 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     /** The operator interface of a running server. It stops working when the server stops. */
     ReplicatedStore replicated(long server) {
+        return replicated(server, SpaceQuota.NONE);
+    }
+
+    private ReplicatedStore replicated(long server, SpaceQuota quota) {
         return new ReplicatedStore(
                 cluster.node(server),
                 storeOf(server),
                 new RequestChecker(MAX_TXN_OPERATIONS),
                 MAX_REQUEST_BYTES,
-                Runnable::run);
+                Runnable::run,
+                quota);
     }
 
     /** Makes a running server apply nothing for a while. The result says later whether that has begun. */
@@ -167,9 +195,9 @@ public final class SimulatedServers implements Servers<Attempt> {
         return Objects.requireNonNull(stateMachines.get(server)).defragment(cluster.disk(server), lasts);
     }
 
-    /** Whether an alarm stops the writes of a server's store. */
-    boolean hasAlarm(long server) {
-        return !storeOf(server).alarms().list(0).isEmpty();
+    /** The active alarms in a server's store. */
+    List<AlarmMember> alarmsOf(long server) {
+        return storeOf(server).alarms().list();
     }
 
     /** The latest revision in a server's store. */

@@ -2,8 +2,6 @@ package io.raftkv.jepsen.sim;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftkv.client.proto.etcdserverpb.WatchProgressRequest;
-import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.jepsen.workload.Watching;
@@ -16,14 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client with one watch of limited duration at a simulated server. While the client pauses, the server must keep its
+ * A client with one stream of watches of limited duration at a simulated server. While the client pauses, the server must keep its
  * events.
  */
 final class WatchingClient implements Subscriber {
-
-    private static final WatchRequest ASK_FOR_PROGRESS = WatchRequest.newBuilder()
-            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-            .build();
 
     private final Simulation simulation;
     private final Watching watching;
@@ -42,11 +36,9 @@ final class WatchingClient implements Subscriber {
     /** Starts a watch. Completes with the responses that the client has read, but never if the server stops first. */
     static CompletableFuture<List<WatchResponse>> watch(Simulation simulation, Watches watches, Watching watching) {
         var client = new WatchingClient(simulation, watches, watching);
-        client.stream.take(
-                WatchRequest.newBuilder().setCreateRequest(watching.request()).build());
-        client.stream.take(ASK_FOR_PROGRESS);
+        watching.atStart().forEach(client.stream::take);
         long nanos = watching.time().toNanos();
-        simulation.schedule(nanos / 2, () -> client.stream.take(ASK_FOR_PROGRESS));
+        simulation.schedule(nanos / 2, () -> watching.atHalfTime().forEach(client.stream::take));
         simulation.schedule(nanos, client.stream::close);
         return client.outcome;
     }
@@ -68,7 +60,7 @@ final class WatchingClient implements Subscriber {
             return; // progress of a stream without any watch
         }
         read.add(next);
-        isCancelled = next.getCanceled();
+        isCancelled = watching.endsWith(next);
         if (isCancelled) {
             stream.close();
         }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /**
  * The latest versions of one key, as each member reads them from its own store.
  *
- * @param key as in a history
+ * @param key as in an explanation
  * @param members the names of the members
  * @param versions for each revision at which any member has changed the key, what each member has there, in their order
  */

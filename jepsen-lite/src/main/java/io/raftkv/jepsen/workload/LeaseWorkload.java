@@ -3,6 +3,7 @@ package io.raftkv.jepsen.workload;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -33,6 +35,9 @@ final class LeaseWorkload implements Workload {
     /** The percentage of operations that renew a lease. */
     private static final int RENEWALS = 20;
 
+    /** The percentage of operations that ask for the remaining time of a lease. */
+    private static final int QUERIES = 10;
+
     private static final int OPERATIONS_PER_LEASE = 200;
     private static final int FINAL_READS = 15;
     private static final Duration BETWEEN_FINAL_READS = Duration.ofMillis(1_200);
@@ -46,20 +51,25 @@ final class LeaseWorkload implements Workload {
     public Attempt next(RandomGenerator random, int client) {
         Long lease = renewed.get(client);
         if (lease == null) {
-            return grant(++last, random.nextInt(MIN_TTL, MAX_TTL + 1));
+            // A store raises a TTL that is too short.
+            return grant(++last, random.nextInt(random.nextInt(8) == 0 ? -1 : MIN_TTL, MAX_TTL + 1));
         }
         if (random.nextInt(OPERATIONS_PER_LEASE) == 0) {
             renewed.remove(client);
             return random.nextBoolean() ? revoke(lease) : read();
         }
-        return random.nextInt(100) < RENEWALS ? keepAlive(lease) : read();
+        int choice = random.nextInt(100);
+        if (choice < RENEWALS) {
+            return keepAlive(lease);
+        }
+        return choice < RENEWALS + QUERIES ? timeToLive(lease) : read();
     }
 
     @Override
     public void ended(int client, Attempt operation, @Nullable Answer answer) {
         if (answer != null && operation.function().equals("grant") && operation.key() != null) {
             renewed.put(client, Long.valueOf(operation.key()));
-        } else if (answer != null && answer.value() instanceof Long ttl && ttl == 0) {
+        } else if (operation.function().equals("keep-alive") && answer != null && Objects.equals(answer.value(), 0L)) {
             renewed.remove(client);
         }
     }
@@ -97,6 +107,15 @@ final class LeaseWorkload implements Workload {
                 null,
                 store -> store.keepAlive(request)
                         .thenCompose(renewal -> store.txn(put).thenApply(written -> new Answer(renewal.getTTL()))));
+    }
+
+    private static Attempt timeToLive(long lease) {
+        var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+        return new Attempt(
+                "time-to-live",
+                Long.toString(lease),
+                null,
+                store -> store.timeToLive(request).thenApply(left -> new Answer(left.getTTL())));
     }
 
     private static Attempt revoke(long lease) {

@@ -1,15 +1,23 @@
 package io.raftkv.jepsen.workload;
 
+import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
+import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.CompactionResponse;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeResponse;
+import io.raftkv.client.proto.etcdserverpb.HashKVRequest;
+import io.raftkv.client.proto.etcdserverpb.HashKVResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseLeasesResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
@@ -33,6 +41,11 @@ public interface Store {
 
     /** Reads keys. */
     CompletableFuture<RangeResponse> range(RangeRequest request);
+
+    /** Reads keys as a stream. Completes with all its parts. */
+    default CompletableFuture<List<RangeResponse>> rangeStream(RangeRequest request) {
+        return unsupported("streams of keys");
+    }
 
     /** Writes a key. */
     CompletableFuture<PutResponse> put(PutRequest request);
@@ -58,6 +71,26 @@ public interface Store {
         return unsupported("sessions");
     }
 
+    /** Deletes keys, unless this write of the session has already been executed. */
+    default CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, SessionTicket ticket) {
+        return unsupported("sessions");
+    }
+
+    /** Executes a transaction, unless this write of the session has already been executed. */
+    default CompletableFuture<TxnResponse> txn(TxnRequest request, SessionTicket ticket) {
+        return unsupported("sessions");
+    }
+
+    /** Lists, raises or clears alarms. */
+    default CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
+        return unsupported("alarms");
+    }
+
+    /** Hashes the keys of this server up to a revision. */
+    default CompletableFuture<HashKVResponse> hashKv(HashKVRequest request) {
+        return unsupported("hashes");
+    }
+
     /** Watches keys for a limited time. Completes with all responses that the client has read, in order. */
     default CompletableFuture<List<WatchResponse>> watch(Watching watching) {
         return unsupported("watches");
@@ -70,6 +103,16 @@ public interface Store {
 
     /** Renews a lease. The answer has a TTL of 0 if there is no such lease. */
     default CompletableFuture<LeaseKeepAliveResponse> keepAlive(LeaseKeepAliveRequest request) {
+        return unsupported("leases");
+    }
+
+    /** Reads the remaining time of a lease, linearizably. The answer has a TTL of -1 if there is no such lease. */
+    default CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+        return unsupported("leases");
+    }
+
+    /** Lists all leases, linearizably. */
+    default CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request) {
         return unsupported("leases");
     }
 

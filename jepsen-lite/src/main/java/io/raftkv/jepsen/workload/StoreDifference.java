@@ -3,6 +3,7 @@ package io.raftkv.jepsen.workload;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.mvccpb.KeyValue;
+import io.raftkv.jepsen.model.EtcdMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -76,8 +77,8 @@ public final class StoreDifference {
         var pairs = new HashMap<String, String>();
         for (KeyValue pair : answer.getKvsList()) {
             var fields = PlainMessage.of(pair);
-            fields.remove("key");
-            pairs.put(Etcd.key(pair), fields.toString());
+            String key = String.valueOf(fields.remove("key"));
+            pairs.put(EtcdMessage.legible(key), EtcdMessage.legible(fields.toString()));
         }
         return pairs;
     }

@@ -128,13 +128,15 @@ final class Mutants {
                     .foundBy(2),
             // The store.
             Mutant.of(
-                            "a crash after installing a snapshot leaves old keys in the store (snapshot swap not atomic)",
+                            "a crash after installing a snapshot leaves old keys in the store (snapshot swap not"
+                                    + " atomic)",
                             Trial.of("set", "killed-after-snapshot.txt"),
                             10,
                             ofServer(
                                     "store.memory.MemoryStore",
                                     "check.accept(new MemoryView(contents));\n        flushed = contents;",
-                                    "check.accept(new MemoryView(contents)); flushed = contents.with(Space.KEYS, flushed.keys());"))
+                                    "check.accept(new MemoryView(contents)); flushed = contents.with(Space.KEYS,"
+                                            + " flushed.keys());"))
                     .foundBy(2),
             Mutant.of(
                     "a delete that finds no key creates a revision (revision gap)",
@@ -194,7 +196,8 @@ final class Mutants {
                             "previous.isAlive() && answer.isWanted() && (request.getIgnoreValue()")),
             // Watches.
             Mutant.of(
-                            "a watch continues after a snapshot that lacks its next events (gap around a snapshot install)",
+                            "a watch continues after a snapshot that lacks its next events (gap around a snapshot"
+                                    + " install)",
                             Trial.of("watch", "snapshots-in-turn.txt").seconds(60),
                             5,
                             ofServer(
@@ -212,7 +215,8 @@ final class Mutants {
                             "start == 0 ? now.revision() + 1 : start,",
                             "start == 0 ? now.revision() + 1 : Math.min(start, now.revision() + 1),")),
             Mutant.of(
-                            "a watch that still reads history is told the progress of the others (progress ahead of events)",
+                            "a watch that still reads history is told the progress of the others (progress ahead of"
+                                    + " events)",
                             Trial.of("watch", "none"),
                             3,
                             ofServer("watch.Watch", "isUpToDate && startRevision", "startRevision"))
@@ -228,7 +232,8 @@ final class Mutants {
                     .foundBy(10),
             // Leases.
             Mutant.of(
-                    "followers do not count the time of a lease anew when it is renewed (lease ends early after a change of leader)",
+                    "followers do not count the time of a lease anew when it is renewed (lease ends early after a"
+                            + " change of leader)",
                     Trial.of("lease", "transfer-leader").seconds(30),
                     3,
                     ofServer(
@@ -241,10 +246,11 @@ final class Mutants {
                             "new Counted(lease, former != null && status.get().role() != RoleName.LEADER ? former.end()"
                                     + " : clock.now() + lease.secondsLeft() * NANOS_PER_SECOND);")),
             Mutant.of(
-                    "a leader whose proposal to end leases was lost proposes no other (lease never ends)",
-                    Trial.of("lease", "primaries"),
-                    5,
-                    ofServer("lease.Lessor", "isProposing = false;", "isProposing = failure != null;")),
+                            "a leader whose proposal to end leases was lost proposes no other (lease never ends)",
+                            Trial.of("lease", "primaries"),
+                            5,
+                            ofServer("lease.Lessor", "isProposing = false;", "isProposing = failure != null;"))
+                    .foundBy(6),
             Mutant.of(
                     "a lease that expires leaves its keys behind",
                     Trial.of("lease", "none").seconds(10),

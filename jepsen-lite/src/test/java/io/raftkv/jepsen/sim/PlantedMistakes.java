@@ -4,6 +4,8 @@ import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
@@ -168,6 +170,11 @@ public final class PlantedMistakes {
         @Override
         public CompletableFuture<TxnResponse> txn(TxnRequest request) {
             return usual.txn(request);
+        }
+
+        @Override
+        public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+            return usual.timeToLive(request);
         }
 
         @Override

@@ -98,7 +98,7 @@ class WhereToLookTest {
 
     private static Build storeThatAppliesOneBatchTwice() {
         return PlantedMistakes.secondStore((store, commands) -> {
-            if (commands.stream().anyMatch(command -> command.index() / 10 == 25)) {
+            if (commands.stream().anyMatch(command -> command.index() / 10 == 22)) {
                 store.apply(commands);
             }
         });

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RangeParts {
 
-    /** The approximate size of a part. */
-    private static final long PART_BYTES = 1 << 20;
+    /** The usual size of a part. */
+    static final long PART_BYTES = 1 << 20;
 
     private final ReplicatedStore replicated;
     private final MvccStore store;
     private final Caller caller;
+    private final long partBytes;
 
     /** The request for the remaining parts; null after the last one. */
     private @Nullable RangeRequest rest;
@@ -33,11 +34,12 @@ public final class RangeParts {
 
     private long pairs;
 
-    RangeParts(ReplicatedStore replicated, MvccStore store, RangeRequest request, Caller caller) {
+    RangeParts(ReplicatedStore replicated, MvccStore store, RangeRequest request, Caller caller, long partBytes) {
         this.replicated = replicated;
         this.store = store;
         this.rest = request;
         this.caller = caller;
+        this.partBytes = partBytes;
     }
 
     /** Whether there is another part. There is always at least one. */
@@ -55,7 +57,7 @@ public final class RangeParts {
         if (request == null) {
             throw new IllegalStateException("the last part has been read");
         }
-        ReplicatedStore.Read<RangePart> read = () -> store.rangePart(request, caller, PART_BYTES, room);
+        ReplicatedStore.Read<RangePart> read = () -> store.rangePart(request, caller, partBytes, room);
         boolean needsOnlyWhatIsHere = revision != 0 || request.getSerializable();
         return (needsOnlyWhatIsHere ? replicated.readSerializable(read) : replicated.read(read))
                 .thenApply(this::advance);

@@ -177,8 +177,13 @@ public final class ReplicatedStore {
      * serializable read.
      */
     public RangeParts rangeInParts(RangeRequest request) throws KvException {
+        return rangeInParts(request, RangeParts.PART_BYTES);
+    }
+
+    /** Like {@link #rangeInParts(RangeRequest)}, with parts of about this size. */
+    public RangeParts rangeInParts(RangeRequest request, long partBytes) throws KvException {
         checker.checkForParts(request);
-        return new RangeParts(this, store, request, caller);
+        return new RangeParts(this, store, request, caller, partBytes);
     }
 
     /** Put. */
