@@ -13,11 +13,14 @@ import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc.MaintenanceBlockingSt
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.StatusRequest;
+import io.raftkv.client.proto.etcdserverpb.StatusResponse;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.workload.StoreDifference;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +36,7 @@ final class StateComparison {
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
 
     private final Map<Long, ManagedChannel> members = new TreeMap<>();
+    private final Map<Long, StatusResponse> statuses = new HashMap<>();
     private final long end;
 
     private StateComparison(Map<Long, Endpoint> endpoints, Duration limit) {
@@ -76,6 +80,14 @@ final class StateComparison {
                 // Before a member has applied the latest compaction, it also hashes what the others have deleted.
             } while (distinct(hashes, HashKVResponse::getCompactRevision) > 1 && mayTryAgain());
         } catch (StatusRuntimeException silent) {
+            StatusResponse status = statuses.get(asked);
+            boolean isLate = Set.of(Status.Code.OUT_OF_RANGE, Status.Code.DEADLINE_EXCEEDED)
+                    .contains(silent.getStatus().getCode());
+            if (isLate && status != null && status.getHeader().getRevision() < revision) {
+                return new Verdict.Unknown("S" + asked + " is stuck at revision "
+                        + status.getHeader().getRevision() + " of " + revision + ", at entry "
+                        + status.getRaftAppliedIndex() + ": " + awaited(status));
+            }
             return new Verdict.Unknown("S" + asked + " does not return the hash of its data: " + silent.getStatus());
         }
         var all = "at revision " + revision + ": "
@@ -103,8 +115,19 @@ final class StateComparison {
         return hashes.values().stream().map(part).distinct().count();
     }
 
+    private static String awaited(StatusResponse status) {
+        if (status.getLeader() == 0) {
+            return "it waits for a leader";
+        }
+        return status.getRaftAppliedIndex() < status.getRaftIndex()
+                ? "it has entry " + status.getRaftIndex() + ", and waits for its own disk or store"
+                : "it waits for entries or a snapshot from its leader";
+    }
+
     private long revision(long id) {
-        return stub(id).status(StatusRequest.getDefaultInstance()).getHeader().getRevision();
+        StatusResponse status = stub(id).status(StatusRequest.getDefaultInstance());
+        statuses.put(id, status);
+        return status.getHeader().getRevision();
     }
 
     /** Waits until the member has this revision. */
@@ -117,6 +140,7 @@ final class StateComparison {
                 if (refused.getStatus().getCode() != Status.Code.OUT_OF_RANGE || !mayTryAgain()) {
                     throw refused;
                 }
+                revision(id); // in case that it never gets there
             }
         }
     }

@@ -9,9 +9,12 @@ import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.Link;
+import io.raftkv.raft.sim.Parcel;
 import io.raftkv.raft.sim.SimulatedCluster;
+import io.raftkv.raft.sim.SimulatedNetwork;
 import io.raftkv.raft.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Stages situations that random faults and random requests rarely meet in, on key-value servers that have recovered. Only
@@ -38,6 +42,11 @@ final class Drills {
 
     /** One run of so many has an outage, which takes longer than the other drills. */
     private static final int RUNS_PER_OUTAGE = 10;
+
+    /** A log that may hold this much for a follower has room for all writes of a drill. */
+    private static final long AMPLE_LOG_BYTES = 1 << 20;
+
+    private static final int WRITES_AT_ONCE = 10;
 
     /** Longer than a server lets a request wait. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -74,9 +83,12 @@ final class Drills {
             isolate(isolated);
             wrong = followers.isEmpty()
                     ? Optional.empty()
-                    : staleAnswer(leader, isolated).or(() -> fatalRemoval(leader, isolated, followers));
+                    : staleAnswer(leader, isolated)
+                            .or(() -> fatalRemoval(leader, isolated, followers))
+                            .or(() -> snapshotInVain(leader, isolated));
         }
         cluster.network().heal();
+        cluster.network().release();
         return wrong.map(text -> new Verdict.Invalid(text, Set.of("wrong answer"), List.of()));
     }
 
@@ -126,6 +138,49 @@ final class Drills {
                 ? Optional.of("S" + leader + " accepted the removal of all voters but itself and S" + isolated
                         + ", which it had not heard from for an election timeout; so it has no majority any more")
                 : Optional.empty();
+    }
+
+    /** While it sends a snapshot, a leader must keep the entries after it. Otherwise the follower may never catch up. */
+    private Optional<String> snapshotInVain(long leader, long isolated) {
+        if (servers.config().snapshots().maxHeldLogBytes() < AMPLE_LOG_BYTES || !cluster.isRunning(leader)) {
+            return Optional.empty();
+        }
+        RaftNode<?> node = cluster.node(leader);
+        SimulatedNetwork network = cluster.network();
+        compactLog(leader);
+        network.hold(Parcel.OfSnapshot.class::isInstance);
+        network.heal();
+        simulation.runUntil(() -> network.held().stream().anyMatch(part -> part.to() == isolated), PATIENCE);
+        Optional<Long> needed = entryAfterSnapshot(node, isolated);
+        long term = node.raft().currentTerm();
+        compactLog(leader);
+        return needed.filter(index -> node.raft().currentTerm() == term
+                        && index < node.raft().log().firstIndex())
+                .map(index -> "S" + leader + " deleted entry " + index + ", which S" + isolated
+                        + " needs after the snapshot that it is receiving, although the log had room for it");
+    }
+
+    private static Optional<Long> entryAfterSnapshot(RaftNode<?> leader, long follower) {
+        return leader.raft().progress().stream()
+                .filter(peer -> peer.server() == follower && peer.state() == PeerProgress.State.SNAPSHOT)
+                .map(PeerProgress::nextIndex)
+                .findFirst();
+    }
+
+    /** Writes more entries than the log retains, and makes the store durable. */
+    private void compactLog(long server) {
+        for (int written = 0; written <= servers.config().raft().retainedEntries(); written += WRITES_AT_ONCE) {
+            var unused = answerTo(
+                    server,
+                    store -> CompletableFuture.allOf(Stream.generate(() -> store.put(Etcd.put(KEY, "2")))
+                                    .limit(WRITES_AT_ONCE)
+                                    .toArray(CompletableFuture<?>[]::new))
+                            .thenApply(done -> true));
+        }
+        if (cluster.isRunning(server)) {
+            cluster.node(server).persist();
+            simulation.runFor(Calm.INTERVAL);
+        }
     }
 
     /** The time without a leader must not count against a lease, because nobody can renew it then. */

@@ -10,6 +10,7 @@ import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.StoreDifference;
+import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Complete key-value servers. Each has a node with its log, and a store that loses everything since its last flush in a
@@ -65,6 +67,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     private final Map<Long, DefragmentedStateMachine> stateMachines = new HashMap<>();
     private final Map<Long, Services> services = new HashMap<>();
     private final Map<String, RandomGenerator> randoms = new HashMap<>();
+    private @Nullable RaftNodeConfig config;
     private int checkups;
 
     /** One server is enough to check the quota. */
@@ -79,9 +82,19 @@ public final class SimulatedServers implements Servers<Attempt> {
         this.simulation = simulation;
         this.build = build;
         simulation.schedule(COMPACTION_NANOS, this::freeCompactedRevisions);
-        this.cluster = new SimulatedCluster<>(simulation, nodes, trace, this::stateMachineOf, build::configure);
+        this.cluster = new SimulatedCluster<>(simulation, nodes, trace, this::stateMachineOf, this::configure);
         this.crowd = new Crowd(simulation, this);
         this.faults = new ServiceFaults(simulation, this, crowd);
+    }
+
+    private RaftNodeConfig configure(RaftNodeConfig usual) {
+        config = build.configure(usual);
+        return config;
+    }
+
+    /** The configuration of the server that has started last. Its limits are those of all. */
+    RaftNodeConfig config() {
+        return Objects.requireNonNull(config);
     }
 
     private StateMachine<KvResult> stateMachineOf(long server, Disk disk) {

@@ -62,7 +62,7 @@ class SearchForMistakesTest {
                         ServiceMistakes.ALL)
                 .flatMap(List::stream)
                 .filter(mutant -> SELECTED.matcher(mutant.name()).find())
-                .filter(mutant -> mutant.setting().isEmpty()); // others do not show in servers as they ship
+                .map(mutant -> mutant.in(List.of())); // the search draws such settings itself
     }
 
     /** The rows of the table, by mistake. */

@@ -55,6 +55,14 @@ class StateComparisonTest {
                                 + "  the first key that differs is b: S1 has {value=7}, S2 has {value=8}"));
     }
 
+    @Test
+    void memberThatStaysBehindIsNamedWithWhatItWaitsFor() throws IOException {
+        var members = Map.of(1L, start(new Member(30, 7)), 2L, start(new Member(23, 7)));
+
+        assertThat(compared(members).explanation())
+                .isEqualTo("S2 is stuck at revision 23 of 30, at entry 0: it waits for a leader");
+    }
+
     private static Verdict compared(Map<Long, Endpoint> members) {
         return StateComparison.of(members, Duration.ofMinutes(1));
     }
@@ -93,7 +101,7 @@ class StateComparisonTest {
             boolean isKnown = asked <= revision;
             revision = Math.min(revision + 1, LAST);
             if (!isKnown) {
-                observer.onError(Status.OUT_OF_RANGE.asRuntimeException());
+                observer.onError((asked > LAST ? Status.DEADLINE_EXCEEDED : Status.OUT_OF_RANGE).asRuntimeException());
                 return;
             }
             observer.onNext(HashKVResponse.newBuilder()
