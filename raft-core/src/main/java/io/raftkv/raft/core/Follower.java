@@ -39,10 +39,21 @@ final class Follower implements Role {
         return now < trustUntil;
     }
 
-    /** Keeps {@code trustUntil}: the leader's lease relies on it, even if a higher term appears meanwhile (D 6.4.1). */
+    /** Keeps {@code trustUntil}: the leader's lease relies on it (D 6.4.1). */
     @Override
     public Role becomeFollower(Raft raft) {
         return new Follower(raft, trustUntil);
+    }
+
+    /**
+     * The election timer keeps running (P Figure 2). Otherwise a candidate that cannot win, but times out sooner, would keep
+     * this server from ever standing. The trust in the former leader lasts, too (D 6.4.1).
+     */
+    @Override
+    public Role onHigherTerm(Raft raft) {
+        var next = new Follower(raft, trustUntil);
+        next.electionDeadline = electionDeadline;
+        return next;
     }
 
     @Override

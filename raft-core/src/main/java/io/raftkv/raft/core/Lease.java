@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
  * <ol>
  *   <li>A follower that hears from the leader votes for no other server for an election timeout T by its own clock
  *       ({@link Follower#trustsLeader}, {@link Raft#isDisruptive}); this still holds when it learns of a higher term
- *       ({@link Follower#becomeFollower}), and when it restarts ({@link Follower#afterRestart}).
+ *       ({@link Follower#onHigherTerm}), and when it restarts ({@link Follower#afterRestart}).
  *   <li>Majorities overlap, so a new leader needs the vote of a server that has confirmed a round. No leader is
  *       elected, and nothing else is committed, before T has passed on that server since it received the round. It
  *       received the round after the leader had started to send it, so the lease counts from that start, not from the

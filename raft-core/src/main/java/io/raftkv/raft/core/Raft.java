@@ -117,7 +117,7 @@ public final class Raft {
         if (message.term() > currentTerm) {
             fired(Rule.HIGHER_TERM);
             startTerm(message.term(), 0);
-            role = role.becomeFollower(this);
+            role = role.onHigherTerm(this);
         }
         if (message.term() < currentTerm) {
             fired(Rule.STALE_TERM);

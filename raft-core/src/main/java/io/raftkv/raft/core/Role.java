@@ -20,13 +20,14 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
         return false;
     }
 
-    /**
-     * Returns this server to the follower role, in the current term. Its election timeout starts again, so that the
-     * server which started a higher term has time to win the election. In Figure 2, only a vote or the leader restarts
-     * it. With pre-vote that makes no difference. Without it, a candidate that cannot win delays the next election.
-     */
+    /** Returns this server to the follower role, in the current term. Its election timeout starts again. */
     default Role becomeFollower(Raft raft) {
         return new Follower(raft, Follower.TRUSTS_NOBODY);
+    }
+
+    /** This server has just adopted a higher term: convert to follower (P Figure 2, rules for all servers). */
+    default Role onHigherTerm(Raft raft) {
+        return becomeFollower(raft);
     }
 
     /** When {@link #onTick} must be called, in nanoseconds. */

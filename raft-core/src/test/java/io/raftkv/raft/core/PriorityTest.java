@@ -39,6 +39,19 @@ class PriorityTest {
         assertThat(cluster.server(3).isLeader()).isTrue();
     }
 
+    /** Without pre-vote, a candidate of higher priority would otherwise keep the only server that can win from standing. */
+    @Test
+    void candidateThatCannotWinDoesNotRestartTheElectionTimer() { // P Figure 2, rules for followers
+        Solo server = Solo.follower(1);
+        server.pass(Solo.ELECTION_TIMEOUT);
+        long deadline = server.raft().nextDeadline();
+
+        server.receive(new RequestVote(3, 1, 5, LogPosition.ORIGIN, RequestVote.Reason.ELECTION_TIMEOUT));
+
+        assertThat(server.raft().currentTerm()).isEqualTo(5);
+        assertThat(server.raft().nextDeadline()).isEqualTo(deadline);
+    }
+
     private static Cluster lowPriorityServer3() {
         return Cluster.of(3, config -> config.withPriority(config.self() == 3 ? 1 : RaftConfig.HIGHEST_PRIORITY));
     }
