@@ -101,7 +101,7 @@ final class StoreWorkload implements Workload {
             return alarms.next(random);
         }
         return switch (random.nextInt(8)) {
-            case 0 -> compact(CompactionRequest.newBuilder().setRevision(random.nextBoolean() ? 1 : NEVER_REACHED));
+            case 0 -> compact(random.nextBoolean() ? compacted : NEVER_REACHED, random);
             case 1, 2, 3 -> hash(random);
             default -> StoreAttempts.of("Txn", requests.malformed(random), Store::txn);
         };
@@ -152,10 +152,11 @@ final class StoreWorkload implements Workload {
     private Attempt compact(RandomGenerator random) {
         long highest = unexplained.isEmpty() ? latest : unexplained.first();
         long revision = Math.max(compacted, highest - (random.nextBoolean() ? 0 : random.nextInt(KvQuestions.RECENT)));
-        return compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(random.nextInt(4) == 0));
+        return compact(revision, random);
     }
 
-    private static Attempt compact(CompactionRequest.Builder request) {
+    private static Attempt compact(long revision, RandomGenerator random) {
+        var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(random.nextBoolean());
         return StoreAttempts.of("Compact", request.build(), Store::compact);
     }
 
