@@ -120,7 +120,7 @@ jobs:
           mvn -B verify -DskipITs -Dtest=SimulatedWorldTest,AllOrdersTest -Dsurefire.failIfNoSpecifiedTests=false
           -Draftkv.jepsen.seeds=10 -Draftkv.jepsen.histories=500000
           -Draftkv.jepsen.histories.seed=${{ github.run_number }}000000 -Draftkv.test.flags="-ea -Xmx1g"
-      # The default searches of "explore" find the planted mistakes about elections and replication.
+      # The default searches of "explore" find the planted mistakes of the core, and nothing in the real one.
       - run: >
           mvn -B verify -DskipITs -Dtest=StateSpaceTest -Dsurefire.failIfNoSpecifiedTests=false
           -Draftkv.explore.defaults=true -Draftkv.test.flags="-ea -Xmx2g"

@@ -22,11 +22,12 @@ import picocli.CommandLine.Spec;
         name = "explore",
         description = {
             "Visits every state that a few servers can reach within a bound, on the real Raft core, and checks the"
-                    + " guarantees of the paper's Figure 3 in each of them.",
+                    + " guarantees of the paper's Figure 3 in each of them, and what must finally happen after them.",
             "Messages may be lost, repeated, delayed and overtake each other without a bound. Prints the shortest way"
                     + " to a broken guarantee.",
-            "Without a bound, runs several searches in turn, each deep in another kind of event. With any bound, runs one"
-                    + " search, and the other bounds have their defaults."
+            "Without a bound, runs several searches in turn, each deep in another kind of event. With any bound, runs"
+                    + " one search, and the other bounds have their defaults. With snapshots, changes, transfers or"
+                    + " leases, it begins after the first election."
         })
 final class ExploreCommand implements Callable<Integer> {
 
@@ -72,6 +73,52 @@ final class ExploreCommand implements Callable<Integer> {
             defaultValue = "0",
             description = "how often a leader sends heartbeats (default: 0)")
     private int heartbeats;
+
+    @Option(
+            names = "--snapshots",
+            paramLabel = "N",
+            defaultValue = "0",
+            description =
+                    "how often a server compacts its log, after which a follower may need a snapshot (default: 0)")
+    private int snapshots;
+
+    @Option(
+            names = "--changes",
+            paramLabel = "N",
+            defaultValue = "0",
+            description =
+                    "membership changes: add, promote or remove a server, replace one, or remove two (default: 0)")
+    private int changes;
+
+    @Option(
+            names = "--spares",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "how many of the servers are not members until a change adds them (default: 0)")
+    private int spares;
+
+    @Option(
+            names = "--transfers",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "leadership transfers (default: 0)")
+    private int transfers;
+
+    @Option(
+            names = "--lease-ticks",
+            paramLabel = "N",
+            defaultValue = "0",
+            description =
+                    "serve reads by lease, and let half the time of a lease pass this often (default: 0, no leases)")
+    private int leaseTicks;
+
+    @Option(
+            names = "--finally",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "from every state within N events, check that a leader, a commit and all answers follow once"
+                    + " the faults end (default: 0, no check)")
+    private int finallyWithin;
 
     @Option(
             names = "--within",
@@ -128,7 +175,7 @@ final class ExploreCommand implements Callable<Integer> {
         }
         var found = violation.get();
         out.println(found.guarantee() + " is broken: " + found.what());
-        out.println(note.isEmpty() ? "The shortest way there:" : "The way there:");
+        out.println(note.isEmpty() && finallyWithin == 0 ? "The shortest way there:" : "The way there:");
         for (int i = 0; i < found.way().size(); i++) {
             out.printf("%4d. %s%n", i + 1, found.way().get(i));
         }
@@ -147,7 +194,20 @@ final class ExploreCommand implements Callable<Integer> {
 
     private Bounds bounds() {
         try {
-            return new Bounds(servers, terms, commands, reads, crashes, slowDisks, heartbeats);
+            return new Bounds(
+                    servers,
+                    terms,
+                    commands,
+                    reads,
+                    crashes,
+                    slowDisks,
+                    heartbeats,
+                    snapshots,
+                    changes,
+                    spares,
+                    transfers,
+                    leaseTicks,
+                    finallyWithin);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), e.getMessage(), e);
         }

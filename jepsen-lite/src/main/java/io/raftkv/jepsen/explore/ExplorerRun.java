@@ -1,6 +1,9 @@
 package io.raftkv.jepsen.explore;
 
 import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.core.MembershipChange.Step;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.PreVoteResponse;
@@ -14,11 +17,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Repeats events in the world of the explorer, so that a reader can step through them there. */
 final class ExplorerRun {
 
-    /** A message that the way needs was not sent here. Every other exception is the failure that the way leads to. */
+    /** The way needs a message or an action that does not exist here. Every other exception is the failure that the way leads to. */
     private static final class NotRepeatable extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
@@ -31,17 +35,21 @@ final class ExplorerRun {
     private final List<Action> actions = new ArrayList<>();
     private final Map<Long, Long> heardFromLeader = new HashMap<>();
 
-    private ExplorerRun(int servers, RaftConfig.Elections elections) {
-        this.renamings = new Renamings(servers);
-        this.run = new Run(servers, elections, step -> {});
+    private ExplorerRun(Bounds bounds, RaftConfig.Elections elections) {
+        this.renamings = new Renamings(bounds.servers());
+        this.run = new Run(bounds.founders(), elections, step -> {});
     }
 
     /**
      * The run as the explorer's address contains it. Empty if the same events break no guarantee there,
      * where all servers share one clock.
      */
-    static String of(int servers, RaftConfig.Elections elections, List<StateSpace.Happened> way) {
-        var repeated = new ExplorerRun(servers, elections);
+    static String of(Bounds bounds, RaftConfig.Elections elections, List<Happened> way) {
+        if (bounds.hasLeases()) {
+            return ""; // the explorer's servers have none
+        }
+        int servers = bounds.founders();
+        var repeated = new ExplorerRun(bounds, elections);
         try {
             for (var event : way) {
                 repeated.happen(event.server(), event.event());
@@ -62,13 +70,16 @@ final class ExplorerRun {
     }
 
     private void happen(long server, Event event) {
+        if (!run.world().hasServer(server)) {
+            throw new NotRepeatable();
+        }
         switch (event) {
             case Event.Receive(Message message) -> {
-                if (message instanceof RequestVote) {
+                if (message instanceof RequestVote || message instanceof PreVote) {
                     endTrust(server);
                 }
                 act(new Action.Duplicate(find(message)));
-                if (message instanceof AppendEntries) {
+                if (message instanceof AppendEntries || message instanceof InstallSnapshot) {
                     heardFromLeader.put(server, run.world().now());
                 }
             }
@@ -83,6 +94,11 @@ final class ExplorerRun {
             }
             case Event.Propose ignored -> act(new Action.Propose(server));
             case Event.Read ignored -> act(new Action.Read(server));
+            case Event.Change change -> act(actionOf(server, change.change().steps()));
+            case Event.Transfer(long target) -> act(new Action.Transfer(server, number(target)));
+            case Event.Compact() -> act(new Action.Compact(server));
+            case Event.SnapshotEnds(InstallSnapshot request) -> act(new Action.Lose(find(request)));
+            case Event.Tick() -> throw new NotRepeatable();
             case Event.Crash() -> act(new Action.Crash(server));
             case Event.Restart() -> act(new Action.Restart(server));
             case Event.SlowDisk() -> act(new Action.SlowDisk(server));
@@ -90,11 +106,28 @@ final class ExplorerRun {
         }
     }
 
+    private Action actionOf(long server, List<Step> steps) {
+        return switch (steps.getFirst()) {
+            case Step.Join join when steps.size() == 1 -> new Action.Add(server, number(join.server()));
+            case Step.Remove remove when steps.size() == 1 -> new Action.Remove(server, number(remove.server()));
+            default -> throw new NotRepeatable();
+        };
+    }
+
+    private long number(long id) {
+        return renamings.position(id) + 1L;
+    }
+
     private void stand(long server, int voter) {
         act(new Action.Timeout(server));
-        endTrust(voter);
-        act(new Action.Deliver(last(PreVote.class, server, voter)));
-        act(new Action.Deliver(last(PreVoteResponse.class, voter, server)));
+        Configuration members = run.world().server(server).raft().configuration();
+        for (long asked : members.members()) {
+            if (asked == voter || (voter == Event.ALL && asked != server && members.isVoter(asked))) {
+                endTrust(asked);
+                act(new Action.Deliver(last(PreVote.class, server, asked)));
+                act(new Action.Deliver(last(PreVoteResponse.class, asked, server)));
+            }
+        }
     }
 
     /** A server ignores candidates for an election timeout after it has heard from a leader. */
@@ -110,7 +143,7 @@ final class ExplorerRun {
     /** The newest message that reads the same. */
     private long find(Message message) {
         var text = renamings.inShort(message.toString());
-        return run.world().messages().stream()
+        return Stream.concat(run.world().messages().stream(), run.world().transfers().stream())
                 .filter(sent -> sent.message().toString().equals(text))
                 .max(Comparator.comparingLong(World.Sent::number))
                 .orElseThrow(NotRepeatable::new)

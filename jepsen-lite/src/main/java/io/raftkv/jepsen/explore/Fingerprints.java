@@ -1,6 +1,9 @@
 package io.raftkv.jepsen.explore;
 
+import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Effects;
+import io.raftkv.raft.core.EntryType;
+import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.RaftConfig;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -9,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The fields of the JDK's classes cannot be read. Its values and containers count by their content; its other objects,
  * such as loggers, do not count.
  *
- * <p>All times count as equal, because a {@link LoneServer} lets a timer elapse at any moment.
+ * <p>Without leases all times count as equal, because a {@link Clock} then lets a timer run out at any moment.
  */
 final class Fingerprints {
 
     /** Larger than any other number in the core. */
-    private static final long EARLIEST_TIME = LoneServer.BEGINNING / 2;
+    private static final long EARLIEST_TIME = Clock.BEGINNING / 2;
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
@@ -41,12 +45,15 @@ final class Fingerprints {
     };
 
     private final Renamings renamings;
+    private final boolean countsTimes;
+    private final Map<ByteBuffer, long[]> configurations = new HashMap<>();
 
     /** The objects whose fields are being hashed. A field may refer back to one of them. */
     private final List<Object> enclosing = new ArrayList<>();
 
-    Fingerprints(Renamings renamings) {
+    Fingerprints(Renamings renamings, boolean countsTimes) {
         this.renamings = renamings;
+        this.countsTimes = countsTimes;
     }
 
     private static List<Field> fieldsOf(Class<?> type) {
@@ -90,7 +97,7 @@ final class Fingerprints {
             for (int renaming = 0; renaming < hashes.length; renaming++) {
                 hashes[renaming] = mix(hashes[renaming] + renamings.newId(renaming, number) + 1);
             }
-        } else if (number >= EARLIEST_TIME && number != Long.MAX_VALUE) {
+        } else if (!countsTimes && number >= EARLIEST_TIME && number != Long.MAX_VALUE) {
             addConstant(0, hashes);
         } else {
             addConstant(number, hashes);
@@ -101,6 +108,7 @@ final class Fingerprints {
         switch (value) {
             case null -> addConstant(-1, hashes);
             case Number number -> addNumber(number.longValue(), hashes);
+            case LogEntry entry when entry.type() == EntryType.CONFIGURATION -> addConfiguration(entry, hashes);
             case Record fields -> addFields(fields, hashes);
             case Boolean bool -> addConstant(bool ? 1 : 0, hashes);
             case Enum<?> constant -> addConstant(constant.name().hashCode(), hashes);
@@ -143,6 +151,18 @@ final class Fingerprints {
                 }
             }
             default -> addFields(value, hashes);
+        }
+    }
+
+    /** The payload contains ids, which must be renamed like all others. */
+    private void addConfiguration(LogEntry entry, long[] hashes) {
+        addNumber(entry.index(), hashes);
+        addNumber(entry.term(), hashes);
+        addNumber(entry.proposer(), hashes);
+        addNumber(entry.proposal(), hashes);
+        long[] members = configurations.computeIfAbsent(entry.payload(), payload -> of(Configuration.decode(payload)));
+        for (int renaming = 0; renaming < hashes.length; renaming++) {
+            hashes[renaming] = mix(hashes[renaming] + members[renaming]);
         }
     }
 

@@ -2,62 +2,54 @@ package io.raftkv.jepsen.explore;
 
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.world.ModelServer;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.random.RandomGenerator;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * One server with its disk and its clock, and nothing around it.
- *
- * <p>Clocks are as unhelpful as possible: a follower notices every message just before its timer runs out, so it never
- * protects a leader from an election. The clock of a leader moves only when its own timer runs out.
+ * One server with its disk and its {@link Clock}, and nothing around it. A leader reads entries and creates snapshots
+ * for its followers at once.
  */
 final class LoneServer {
-
-    /** Far from all other numbers in the core, so that a number shows that it is a time. */
-    static final long BEGINNING = Duration.ofSeconds(1000).toNanos();
 
     /** Far more than one event needs. */
     private static final int MAX_STEPS = 1000;
 
-    /** The longest election timeouts, always. */
-    private static final RandomGenerator LONGEST = new RandomGenerator() {
-        @Override
-        public long nextLong() {
-            throw new UnsupportedOperationException("draw the election timeout with nextLong(bound)");
-        }
-
-        @Override
-        public long nextLong(long bound) {
-            return bound - 1;
-        }
-
-        @Override
-        public long nextLong(long origin, long bound) {
-            return bound - 1;
-        }
-    };
-
+    private final Renamings renamings;
+    private final Clock clock;
     private final ModelServer server;
     private final List<Message> sent = new ArrayList<>();
     private final List<Effects.GrantedRead> grantedReads = new ArrayList<>();
-    private long now = BEGINNING;
+    private final Set<InstallSnapshot> snapshotsUnderWay = new LinkedHashSet<>();
+    private final Set<Long> owedReads = new TreeSet<>();
+
+    /** The last command that the state machine has made durable by itself. */
+    private long persisted;
 
     /** A server that has never run. */
-    LoneServer(RaftConfig config) {
-        this.server = new ModelServer(config, LONGEST, now);
+    LoneServer(RaftConfig config, Renamings renamings) {
+        this.renamings = renamings;
+        this.clock = new Clock(config);
+        this.server = new ModelServer(config, clock, clock.now());
         waitForTimer();
     }
 
     ModelServer server() {
         return server;
+    }
+
+    Clock clock() {
+        return clock;
     }
 
     /** The messages that the last event has caused. */
@@ -68,6 +60,34 @@ final class LoneServer {
     /** The reads that the last event has allowed. */
     List<Effects.GrantedRead> grantedReads() {
         return grantedReads;
+    }
+
+    /** The snapshots that this leader has sent, as long as it has not been told that their transfer has ended. */
+    Set<InstallSnapshot> snapshotsUnderWay() {
+        return snapshotsUnderWay;
+    }
+
+    /** The reads that it has accepted from its own clients as a leader, and has neither allowed nor refused. */
+    Set<Long> owedReads() {
+        return owedReads;
+    }
+
+    /** Everything that its future depends on, for {@link Fingerprints}. */
+    Object[] state() {
+        return new Object[] {
+            server.id(),
+            server.isRunning() ? server.raft() : null,
+            server.raft().config().configuration(),
+            server.isSlow(),
+            server.written(),
+            server.isSlow() ? server.durable() : null,
+            // A set, or every repeated request to a server with a slow disk would make a new state, without end.
+            Set.copyOf(server.messagesWhenDurable()),
+            Math.max(persisted, server.durable().startIndex()),
+            snapshotsUnderWay,
+            owedReads,
+            clock.now()
+        };
     }
 
     /**
@@ -81,28 +101,57 @@ final class LoneServer {
         switch (event) {
             case Event.Receive(Message message) -> step(new Input.MessageReceived(message));
             case Event.Timeout() -> {
-                now = server.raft().nextDeadline();
+                clock.skipTo(server.raft().nextDeadline());
                 step(new Input.Tick());
             }
             case Event.Stand ignored -> throw new IllegalArgumentException("more than one server takes part");
             case Event.Silence() -> {
-                now += 2 * server.raft().config().electionTimeout().toNanos();
+                clock.pass(2 * server.raft().config().electionTimeout().toNanos());
                 step(new Input.Tick());
+            }
+            case Event.Tick() -> {
+                clock.tick(server.raft());
+                // The core remembers the time. Otherwise even a message that it ignores would make a new state.
+                stepAll(handle(List.of()));
             }
             case Event.Propose(int number) ->
                 step(new Input.Proposed(List.of(new Proposal(number, ByteBuffer.wrap(new byte[] {(byte) number})))));
-            case Event.Read(int number) -> step(new Input.ReadRequested(number));
-            case Event.Crash() -> server.crash();
-            case Event.Restart() -> server.restart(now);
+            case Event.Read(int number) -> {
+                if (server.raft().isLeader()) {
+                    owedReads.add((long) number);
+                }
+                step(new Input.ReadRequested(number));
+            }
+            case Event.Change(int number, MembershipChange change) ->
+                step(new Input.MembershipChangeRequested(number, change));
+            case Event.Transfer(long target) -> step(new Input.TransferRequested(target));
+            case Event.Compact() -> {
+                persisted = server.persist();
+                if (persisted > 0) {
+                    step(new Input.StatePersisted(persisted, Input.StatePersisted.Followers.HOLD));
+                }
+            }
+            case Event.SnapshotEnds(InstallSnapshot request) -> {
+                snapshotsUnderWay.remove(request);
+                step(new Input.SnapshotTransferEnded(request));
+            }
+            case Event.Crash() -> {
+                server.crash();
+                owedReads.clear();
+            }
+            case Event.Restart() -> server.restart(clock.now());
             case Event.SlowDisk() -> server.slowDown();
             case Event.Force() -> stepAll(inputs(server.force()));
+        }
+        if (!server.isRunning() || !server.raft().isLeader()) {
+            snapshotsUnderWay.clear();
         }
         waitForTimer();
     }
 
     private void waitForTimer() {
         if (server.isRunning() && !server.raft().isLeader()) {
-            now = Math.max(now, server.raft().nextDeadline() - 1);
+            clock.skipTo(server.raft().nextDeadline() - 1);
         }
     }
 
@@ -117,25 +166,42 @@ final class LoneServer {
             if (steps > MAX_STEPS) {
                 throw new IllegalStateException("server " + server.id() + " never stops sending messages to itself");
             }
-            var effects = new Effects();
-            server.raft().handle(now, List.of(waiting.remove()), effects);
-            List<Message> durableNow = server.write(effects);
-            waiting.addAll(inputs(effects.messages()));
-            waiting.addAll(inputs(durableNow));
-            effects.entriesToRead()
-                    .forEach(request -> waiting.add(
-                            new Input.EntriesRead(request, server.written().entries(request))));
-            grantedReads.addAll(effects.grantedReads());
+            waiting.addAll(handle(List.of(waiting.remove())));
         }
     }
 
+    /** Carries out one step of the core, and returns the inputs that follow from it. */
+    private List<Input> handle(List<Input> inputs) {
+        var effects = new Effects();
+        server.raft().handle(clock.now(), inputs, effects);
+        List<Message> durableNow = server.write(effects);
+        var following = inputs(effects.messages());
+        following.addAll(inputs(durableNow));
+        for (var request : effects.entriesToRead()) {
+            following.add(new Input.EntriesRead(request, server.written().entries(request)));
+        }
+        if (effects.snapshotWanted()) {
+            following.add(new Input.SnapshotTaken(server.appliedCommand()));
+        }
+        following.addAll(inputs(effects.snapshotsToSend()));
+        snapshotsUnderWay.addAll(effects.snapshotsToSend());
+        grantedReads.addAll(effects.grantedReads());
+        effects.grantedReads().forEach(read -> owedReads.remove(read.readId()));
+        for (var refused : effects.refusals()) {
+            if (refused instanceof Effects.Refused.ReadRefused read) {
+                owedReads.remove(read.readId());
+            }
+        }
+        return following;
+    }
+
     /** Sends the messages to others, and returns those to itself. */
-    private List<Input> inputs(List<Message> messages) {
+    private List<Input> inputs(List<? extends Message> messages) {
         var own = new ArrayList<Input>();
         for (Message message : messages) {
             if (message.to() == server.id()) {
                 own.add(new Input.MessageReceived(message));
-            } else if (server.raft().configuration().voters().contains(message.to())) {
+            } else if (renamings.isId(message.to())) {
                 sent.add(message);
             } else {
                 throw new IllegalStateException("there is no server " + message.to() + " to receive " + message);

@@ -2,13 +2,13 @@ package io.raftkv.jepsen.explore;
 
 import io.raftkv.raft.core.AppendEntriesResponse;
 import io.raftkv.raft.core.Effects;
-import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.core.RoleName;
-import io.raftkv.raft.world.ModelServer;
+import io.raftkv.raft.core.TimeoutNow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -42,20 +42,18 @@ final class ServerState {
         }
     }
 
-    private final long self;
     private final @Nullable ServerState previous;
     private final @Nullable Event lastEvent;
     private final long[] hashes;
 
-    private final boolean isRunning;
+    private final Observation seen;
     private final boolean isSlow;
-    private final boolean isLeader;
-    private final long term;
     private final long votedFor;
     private final boolean isCandidate;
-    private final long commitIndex;
-    private final List<LogEntry> log;
-    private final List<LogPosition> durable = new ArrayList<>(List.of(LogPosition.ORIGIN));
+    private final List<InstallSnapshot> snapshotsUnderWay;
+
+    /** The positions that would be in its log after a crash, from the last one of its snapshot on. */
+    private final List<LogPosition> durable = new ArrayList<>();
 
     private final Map<Event, Transition> transitions = new HashMap<>();
     private Transition[] byMessage = new Transition[16];
@@ -63,26 +61,28 @@ final class ServerState {
     /** For the number of each message 1 if it {@link #isPast}, 2 if not, 0 if nobody has asked. */
     private byte[] known = new byte[16];
 
-    /** The state of {@code server} after {@code lastEvent} has happened in {@code previous}; both null at the beginning. */
-    ServerState(ModelServer server, @Nullable ServerState previous, @Nullable Event lastEvent, long[] hashes) {
-        this.self = server.id();
+    /** The state of {@code lone} after {@code lastEvent} has happened in {@code previous}; both null at the beginning. */
+    ServerState(LoneServer lone, @Nullable ServerState previous, @Nullable Event lastEvent, long[] hashes) {
+        var server = lone.server();
         this.previous = previous;
         this.lastEvent = lastEvent;
         this.hashes = hashes;
-        this.isRunning = server.isRunning();
+        this.seen = Observation.of(server);
         this.isSlow = server.isSlow();
-        this.isLeader = isRunning && server.raft().isLeader();
-        this.term = isRunning ? server.raft().currentTerm() : server.durable().currentTerm();
         this.votedFor =
-                server.durable().currentTerm() == term ? server.durable().votedFor() : 0;
-        this.isCandidate = isRunning && server.raft().role() == RoleName.CANDIDATE;
-        this.commitIndex = isRunning ? server.raft().log().commitIndex() : 0;
-        this.log = List.copyOf(server.written().log());
+                server.durable().currentTerm() == seen.term() ? server.durable().votedFor() : 0;
+        this.isCandidate = server.isRunning() && server.raft().role() == RoleName.CANDIDATE;
+        this.snapshotsUnderWay = List.copyOf(lone.snapshotsUnderWay());
+        durable.add(server.durable().snapshot().lastIncluded());
         server.durable().log().forEach(entry -> durable.add(entry.position()));
     }
 
+    Observation seen() {
+        return seen;
+    }
+
     long self() {
-        return self;
+        return seen.self();
     }
 
     @Nullable
@@ -101,7 +101,7 @@ final class ServerState {
     }
 
     boolean isRunning() {
-        return isRunning;
+        return seen.isRunning();
     }
 
     boolean isSlow() {
@@ -109,29 +109,30 @@ final class ServerState {
     }
 
     boolean isLeader() {
-        return isLeader;
+        return seen.isLeader();
     }
 
     long term() {
-        return term;
+        return seen.term();
     }
 
     long votedFor() {
         return votedFor;
     }
 
-    long commitIndex() {
-        return commitIndex;
+    /** See {@link LoneServer#snapshotsUnderWay}. */
+    List<InstallSnapshot> snapshotsUnderWay() {
+        return snapshotsUnderWay;
     }
 
-    /** The positions that would be in its log after a crash, from the origin on. */
-    List<LogPosition> durable() {
-        return durable;
+    /** Where its log would end after a crash. */
+    LogPosition lastDurable() {
+        return durable.getLast();
     }
 
-    /** Everything that it has written, durable or not. */
-    List<LogEntry> log() {
-        return log;
+    /** Whether this entry would be in its log or its snapshot after a crash. */
+    boolean keeps(LogPosition position) {
+        return position.index() < durable.getFirst().index() || durable.contains(position);
     }
 
     /**
@@ -152,12 +153,13 @@ final class ServerState {
     }
 
     private boolean shouldIgnore(Message message) {
-        if (isSlow || message.term() > term) {
+        if (isSlow || message.term() > term()) {
             return false; // a crash may take back what was not forced
         }
-        boolean isOld = message.term() < term;
+        boolean isOld = message.term() < term();
         return switch (message) {
             case AppendEntriesResponse ignored -> isOld;
+            case TimeoutNow ignored -> isOld;
             case RequestVoteResponse ignored -> isOld || !isCandidate;
             case RequestVote ignored -> !isOld && votedFor != 0;
             default -> false;

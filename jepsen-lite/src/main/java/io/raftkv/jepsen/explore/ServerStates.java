@@ -2,7 +2,6 @@ package io.raftkv.jepsen.explore;
 
 import io.raftkv.jepsen.explore.ServerState.Transition;
 import io.raftkv.raft.core.Configuration;
-import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.core.RequestVoteResponse;
 import io.raftkv.raft.world.Run;
@@ -12,13 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** All states that single servers have been in. Asks the core only once what an event makes of a state. */
 final class ServerStates {
 
     private final Map<Long, RaftConfig> configs = new HashMap<>();
+    private final Configuration founders;
+    private final Renamings renamings;
     private final Fingerprints fingerprints;
     private final Messages messages;
     private final Map<Long, ServerState> known = new HashMap<>();
@@ -28,22 +28,37 @@ final class ServerStates {
 
     private @Nullable ServerState stateOfSpare;
 
-    ServerStates(Renamings renamings, Fingerprints fingerprints, Messages messages, RaftConfig.Elections elections) {
-        var cluster = Configuration.of(renamings.ids());
-        renamings.ids().forEach(id -> configs.put(id, Run.configOf(id, cluster).withElections(elections)));
+    ServerStates(
+            Bounds bounds,
+            RaftConfig.Elections elections,
+            Renamings renamings,
+            Fingerprints fingerprints,
+            Messages messages) {
+        this.founders = Configuration.of(renamings.ids().subList(0, bounds.founders()));
+        for (long id : renamings.ids()) {
+            var config = Run.configOf(id, founders.isVoter(id) ? founders : Configuration.NONE)
+                    .withElections(elections);
+            configs.put(id, bounds.hasLeases() ? config.withReadPolicy(Clock.LEASES) : config);
+        }
+        this.renamings = renamings;
         this.fingerprints = fingerprints;
         this.messages = messages;
+    }
+
+    /** The first configuration of the cluster. */
+    Configuration founders() {
+        return founders;
     }
 
     /** A server that has never run. */
     ServerState start(long id) {
         var server = newServer(id);
-        var hashes = hashes(server);
-        return known.computeIfAbsent(hashes[0], unused -> new ServerState(server.server(), null, null, hashes));
+        var hashes = fingerprints.of(server.state());
+        return known.computeIfAbsent(hashes[0], unused -> new ServerState(server, null, null, hashes));
     }
 
     private LoneServer newServer(long id) {
-        return new LoneServer(Objects.requireNonNull(configs.get(id)));
+        return new LoneServer(Objects.requireNonNull(configs.get(id)), renamings);
     }
 
     /** What the arrival of a message leads to. */
@@ -64,6 +79,17 @@ final class ServerStates {
             state.remember(event, transition);
         }
         return transition;
+    }
+
+    /** The state of a new server after its share of these events. */
+    ServerState after(long id, List<Happened> way) {
+        var state = start(id);
+        for (Happened happened : way) {
+            if (happened.server() == Event.ALL || happened.server() == renamings.position(id) + 1) {
+                state = after(state, happened.event()).next();
+            }
+        }
+        return state;
     }
 
     /** Whether a message leaves this state as it is, and gets no vote that was not given before. */
@@ -87,8 +113,8 @@ final class ServerStates {
         } catch (RuntimeException | AssertionError | StackOverflowError failure) {
             return new Transition(event, state, new int[0], List.of(), false, describe(failure));
         }
-        var hashes = hashes(server);
-        var next = known.computeIfAbsent(hashes[0], unused -> new ServerState(server.server(), state, event, hashes));
+        var hashes = fingerprints.of(server.state());
+        var next = known.computeIfAbsent(hashes[0], unused -> new ServerState(server, state, event, hashes));
         if (next == state && event instanceof Event.Receive) {
             spare = server;
             stateOfSpare = state;
@@ -96,7 +122,7 @@ final class ServerStates {
         int[] sent = new int[server.sent().size()];
         Arrays.setAll(sent, i -> messages.numberOf(server.sent().get(i)));
         var reads = List.copyOf(server.grantedReads());
-        boolean makesHistory = event instanceof Event.Read || !reads.isEmpty() || Histories.isReported(state, next);
+        boolean makesHistory = Guarantees.mustKnow(state.seen(), event, next.seen(), reads);
         return new Transition(event, next, sent, reads, makesHistory, null);
     }
 
@@ -114,7 +140,7 @@ final class ServerStates {
     }
 
     /** A server in this state. The core cannot be copied, so everything happens once more. */
-    private LoneServer repeat(ServerState state) {
+    LoneServer repeat(ServerState state) {
         var events = new ArrayList<Event>();
         for (var at = state; at.lastEvent() != null && at.previous() != null; at = at.previous()) {
             events.add(at.lastEvent());
@@ -122,19 +148,5 @@ final class ServerStates {
         var server = newServer(state.self());
         events.reversed().forEach(server::happen);
         return server;
-    }
-
-    private long[] hashes(LoneServer lone) {
-        var server = lone.server();
-        // A set, or every repeated request to a server with a slow disk would make a new state, without end.
-        Set<Message> waiting = Set.copyOf(server.messagesWhenDurable());
-        return fingerprints.of(new Object[] {
-            server.id(),
-            server.isRunning() ? server.raft() : null,
-            server.isSlow(),
-            server.written(),
-            server.isSlow() ? server.durable() : null,
-            waiting
-        });
     }
 }

@@ -1,9 +1,9 @@
 package io.raftkv.jepsen.explore;
 
-import io.raftkv.jepsen.explore.Histories.History;
+import io.raftkv.jepsen.explore.ClusterState.Step;
 import io.raftkv.jepsen.explore.ServerState.Transition;
-import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.PreVote;
+import io.raftkv.raft.core.PreVoteResponse;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.world.GuaranteeBroken;
 import java.time.Duration;
@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Visits every state that a cluster can reach within {@link Bounds}, nearest first, until a guarantee is broken. So the
- * way to a broken guarantee is the shortest that there is.
+ * way to a broken guarantee is the shortest that there is, unless it ends in a {@link FairRun}.
  *
  * <p>Messages can be lost, repeated, delayed, and overtake each other without a limit. One thing is simpler than in a
- * real cluster: a pre-vote and its answer take no time.
+ * real cluster: a pre-vote and its answer take no time. {@link Clock} says what time means, and {@link FairRun} what
+ * must finally happen.
  */
 public final class StateSpace {
 
@@ -43,43 +44,24 @@ public final class StateSpace {
      */
     public record Violation(String guarantee, String what, List<String> way, String explorerRun) {}
 
-    /** An event at the server with this number, from 1. */
-    record Happened(int server, Event event) {}
-
-    /** What has happened last. */
-    private record Step(@Nullable Step previous, Happened happened) {}
-
-    /** A state of the cluster. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Node(
-            ServerState[] servers,
-            Network network,
-            History history,
-            int used,
-            @Nullable Step last) {}
-
-    private static final String OWN_CHECK = "A server's own check";
-
     /** Several times as many states as one election after a few crashes needs. */
     private static final int MAX_STATES_AHEAD = 200_000;
 
-    /** Counts one command, crash, slow disk or heartbeat in {@link Node#used}. */
-    private static final int COMMAND = 1;
-
-    private static final int CRASH = 1 << 8;
-    private static final int SLOW_DISK = 1 << 16;
-    private static final int HEARTBEAT = 1 << 24;
-
     private final Bounds bounds;
-    private final RaftConfig.Elections elections;
     private final Renamings renamings;
 
     private final Messages messages;
     private final ServerStates states;
     private final Histories histories;
+    private final Choices choices;
+    private final Finding finding;
     private final VisitedStates visited = new VisitedStates();
-    private List<Node> next = new ArrayList<>();
-    private @Nullable Violation violation;
+    private final VisitedStates fairRuns = new VisitedStates();
+    private List<ClusterState> next = new ArrayList<>();
+
+    /** The number of events that lead to the states in {@link #next}. */
+    private int steps;
+
     private boolean looksAhead;
 
     /** A search within these bounds. */
@@ -89,35 +71,37 @@ public final class StateSpace {
 
     /** A search within these bounds, with or without pre-vote. */
     public StateSpace(Bounds bounds, RaftConfig.Elections elections) {
-        this.elections = elections;
         this.bounds = bounds;
         this.renamings = new Renamings(bounds.servers());
-        var fingerprints = new Fingerprints(renamings);
+        var fingerprints = new Fingerprints(renamings, bounds.hasLeases());
         this.messages = new Messages(renamings, fingerprints);
-        this.states = new ServerStates(renamings, fingerprints, messages, elections);
+        this.states = new ServerStates(bounds, elections, renamings, fingerprints, messages);
         this.histories = new Histories(fingerprints);
+        this.finding = new Finding(bounds, elections, renamings);
+        this.choices = new Choices(bounds, renamings);
     }
 
     /** A search with other bounds that shares what {@code outer} has learned about the core. */
     private StateSpace(StateSpace outer, Bounds bounds) {
         this.bounds = bounds;
-        this.elections = outer.elections;
+        this.finding = outer.finding;
         this.renamings = outer.renamings;
         this.messages = outer.messages;
         this.states = outer.states;
         this.histories = outer.histories;
+        this.choices = new Choices(bounds, renamings);
     }
 
     /**
      * Lets this search leave its bounds when a server could be elected without a committed entry: it then searches from
      * that state alone for the crashes and the election that lose the entry. This finds the paper's Figure 8 within
      * three terms, and an early acknowledgement within one. The way is the shortest to that state and the shortest from
-     * there, but a shorter one may exist.
+     * there, but a shorter one may exist. This has no effect on a search that begins with a leader.
      *
      * @return this search
      */
     public StateSpace lookingAhead() {
-        looksAhead = true;
+        looksAhead = !bounds.beginsWithLeader();
         return this;
     }
 
@@ -133,136 +117,190 @@ public final class StateSpace {
     /** The same, but ends in the middle of a step when the time is up. */
     public Optional<Violation> search(Duration within, Predicate<Progress> goesOn) {
         long start = System.nanoTime();
+        ClusterState first;
         try {
             var servers = renamings.ids().stream().map(states::start).toArray(ServerState[]::new);
-            visit(new Node(servers, Network.empty(bounds.servers(), renamings.count()), histories.empty(), 0, null));
+            first = new ClusterState(servers, noMessages(), histories.of(new Guarantees(states.founders())), 0, null);
         } catch (RuntimeException failure) {
-            return Optional.of(new Violation(
-                    OWN_CHECK, renamings.inShort(ServerStates.describe(failure)), List.of("a server starts"), ""));
+            finding.failedToStart(failure);
+            return finding.violation();
+        }
+        if (bounds.beginsWithLeader()) {
+            open(first);
+        } else {
+            visit(first);
         }
         boolean isWanted = true;
-        for (int steps = 1; isWanted && !next.isEmpty(); steps++) {
+        for (steps = 1; isWanted && !finding.exists() && !next.isEmpty(); steps++) {
             var current = next;
             next = new ArrayList<>();
-            for (Node node : current) {
-                expand(node);
-                if (violation != null || System.nanoTime() - start > within.toNanos()) {
-                    return Optional.ofNullable(violation);
+            for (ClusterState state : current) {
+                expand(state);
+                if (finding.exists() || System.nanoTime() - start > within.toNanos()) {
+                    return finding.violation();
                 }
             }
             var elapsed = Duration.ofNanos(System.nanoTime() - start);
             isWanted = goesOn.test(new Progress(visited.size(), steps, elapsed, next.isEmpty()));
         }
-        return Optional.empty();
+        return finding.violation();
     }
 
-    private void expand(Node node) {
-        for (int position = 0; position < node.servers().length; position++) {
-            if (!node.servers()[position].isRunning()) {
+    private Network noMessages() {
+        return Network.empty(bounds.servers(), renamings.count());
+    }
+
+    private Cluster clusterIn(ClusterState state, Guarantees guarantees) {
+        return new Cluster(
+                renamings, Arrays.stream(state.servers()).map(states::repeat).toList(), guarantees);
+    }
+
+    /** Visits the state after the {@link Opening}. */
+    private void open(ClusterState first) {
+        var guarantees = first.history().guarantees().copy();
+        var cluster = clusterIn(first, guarantees);
+        try {
+            Opening.play(bounds, renamings, cluster);
+        } catch (RuntimeException | AssertionError | StackOverflowError failure) {
+            finding.failed(first.way(cluster.way()), failure);
+            return;
+        }
+        finding.openedWith(cluster.way());
+        var servers = cluster.servers().stream()
+                .map(lone -> states.after(lone.server().id(), cluster.way()))
+                .toArray(ServerState[]::new);
+        visit(new ClusterState(servers, noMessages(), histories.of(guarantees), 0, null));
+    }
+
+    private void expand(ClusterState state) {
+        for (int position = 0; position < state.servers().length; position++) {
+            if (!state.servers()[position].isRunning()) {
                 // To the others, a server that stays down looks like one that restarts at once and receives nothing.
-                happen(node, position, new Event.Restart(), 0);
+                happen(state, position, new Event.Restart(), 0);
                 return;
             }
         }
-        for (int position = 0; position < node.servers().length && violation == null; position++) {
-            var server = node.servers()[position];
-
-            for (int message : node.network().to(position)) {
+        for (int position = 0; position < state.servers().length && !finding.exists(); position++) {
+            var server = state.servers()[position];
+            for (int message : state.network().to(position)) {
                 var transition = states.afterMessage(server, message);
-                follow(node, position, transition.event(), transition, 0);
+                follow(state, position, transition.event(), transition, 0);
             }
-            if (server.isLeader()) {
-                happen(node, position, new Event.Silence(), 0);
-                if (node.used() >> 24 < bounds.heartbeats()) {
-                    happen(node, position, new Event.Timeout(), HEARTBEAT);
-                }
-            } else {
-                stand(node, position);
+            if (!server.isLeader()) {
+                stand(state, position);
             }
-            int commands = node.used() & 0xff;
-            if (commands < bounds.commands()) {
-                happen(node, position, new Event.Propose(commands + 1), COMMAND);
-            }
-            int reads = node.history().committedBeforeRead().size();
-            if (reads < bounds.reads()) {
-                happen(node, position, new Event.Read(reads + 1), 0);
-            }
-            if ((node.used() >> 8 & 0xff) < bounds.crashes()) {
-                happen(node, position, new Event.Crash(), CRASH);
-            }
-            if (server.isSlow()) {
-                happen(node, position, new Event.Force(), 0);
-            } else if ((node.used() >> 16 & 0xff) < bounds.slowDisks()) {
-                happen(node, position, new Event.SlowDisk(), SLOW_DISK);
-            }
+            int at = position;
+            choices.offer(state, server, (event, use) -> happen(state, at, event, use));
+        }
+        if (choices.allowsTick(state)) {
+            tick(state);
         }
     }
 
-    private void happen(Node node, int position, Event event, int use) {
-        follow(node, position, event, states.after(node.servers()[position], event), use);
+    private void happen(ClusterState state, int position, Event event, long use) {
+        follow(state, position, event, states.after(state.servers()[position], event), use);
     }
 
-    /** A timer runs out. If the server asks for pre-votes, one of the others answers at once. */
-    private void stand(Node node, int position) {
-        var asking = states.after(node.servers()[position], new Event.Timeout());
-        if (hasFailed(node, position, new Event.Timeout(), asking)) {
+    private void tick(ClusterState state) {
+        var tick = new Happened(Event.ALL, new Event.Tick());
+        ClusterState later = state;
+        for (int position = 0; position < state.servers().length && later != null; position++) {
+            var transition = states.after(state.servers()[position], tick.event());
+            later = after(later, position, transition, new Step(state.last(), tick), position == 0 ? Choices.TICK : 0);
+        }
+        if (later != null) {
+            visit(later);
+        }
+    }
+
+    /** A timer runs out. If the server asks for pre-votes, one voter answers at once, or all if one is not enough. */
+    private void stand(ClusterState state, int position) {
+        var asking = states.after(state.servers()[position], new Event.Timeout());
+        if (asking.sent().length == 0 || !arePreVotes(asking.sent())) {
+            follow(state, position, asking.event(), asking, 0);
             return;
         }
-        if (asking.sent().length == 0 || !(messages.get(asking.sent()[0]) instanceof PreVote)) {
-            follow(node, position, asking.event(), asking, 0);
-            return;
-        }
+        var waiting = state.with(position, asking.next());
+        boolean needsMore = false;
         for (int request : asking.sent()) {
-            int voter = messages.receiver(request);
-
-            var asked = states.afterMessage(node.servers()[voter], request);
-            if (hasFailed(node, position, new Event.Stand(voter + 1), asked)) {
-                return;
-            }
-            var servers = node.servers().clone();
-            servers[voter] = asked.next();
-            servers[position] = asking.next();
-            var before = new Node(servers, node.network(), node.history(), node.used(), node.last());
-            for (int response : asked.sent()) {
-                follow(before, position, new Event.Stand(voter + 1), states.afterMessage(asking.next(), response), 0);
-            }
+            needsMore |= answer(waiting, position, messages.receiver(request) + 1, request);
+        }
+        if (needsMore && asking.sent().length > 1) {
+            answer(waiting, position, Event.ALL, asking.sent());
         }
     }
 
-    private void follow(Node node, int position, Event event, Transition transition, int use) {
-        var before = node.servers()[position];
-        if (hasFailed(node, position, event, transition)
-                || transition.changesNothing(before)
+    private boolean arePreVotes(int[] sent) {
+        for (int message : sent) {
+            if (!(messages.get(message) instanceof PreVote)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Voters answer pre-votes in turn until the election begins. Returns whether one agreed, but it did not begin. */
+    private boolean answer(ClusterState waiting, int position, int voters, int... requests) {
+        var event = new Event.Stand(voters);
+        long term = waiting.servers()[position].term();
+        boolean isPromised = false;
+        var state = waiting;
+        for (int request : requests) {
+            int voter = messages.receiver(request);
+            var asked = states.afterMessage(state.servers()[voter], request);
+            if (asked.failure() != null) {
+                follow(state, position, event, asked, 0);
+                return false;
+            }
+            state = state.with(voter, asked.next());
+            for (int response : asked.sent()) {
+                var told = states.afterMessage(state.servers()[position], response);
+                follow(state, position, event, told, 0);
+                if (told.next().term() > term) {
+                    return false;
+                }
+                isPromised |= messages.get(response) instanceof PreVoteResponse vote && vote.voteGranted();
+                state = state.with(position, told.next());
+            }
+        }
+        return isPromised;
+    }
+
+    private void follow(ClusterState state, int position, Event event, Transition transition, long use) {
+        if (transition.changesNothing(state.servers()[position])
                 || transition.next().term() > bounds.terms()) {
             return;
         }
-        var servers = node.servers().clone();
-        servers[position] = transition.next();
-        try {
-            visit(new Node(
-                    servers,
-                    send(node.network(), position, transition, servers),
-                    histories.after(node.history(), before, transition),
-                    node.used() + use,
-                    new Step(node.last(), new Happened(position + 1, event))));
-        } catch (GuaranteeBroken broken) {
-            fail(node, position, event, broken.guarantee(), broken.what());
-        } catch (IndexOutOfBoundsException unknown) {
-            fail(
-                    node,
-                    position,
-                    event,
-                    OWN_CHECK,
-                    "it commits an entry that it has not written, or serves an unknown read");
+        var later = after(state, position, transition, new Step(state.last(), new Happened(position + 1, event)), use);
+        if (later != null) {
+            visit(later);
         }
     }
 
-    /** Whether the server has found out by itself that a guarantee is broken. */
-    private boolean hasFailed(Node node, int position, Event event, Transition transition) {
+    /** The state after a transition of one server; null if a guarantee is broken. */
+    private @Nullable ClusterState after(ClusterState state, int position, Transition transition, Step step, long use) {
         if (transition.failure() != null) {
-            fail(node, position, event, OWN_CHECK, transition.failure());
+            finding.failed(step.way(), Finding.OWN_CHECK, transition.failure());
+            return null;
         }
-        return transition.failure() != null;
+        var servers = state.servers().clone();
+        servers[position] = transition.next();
+        try {
+            return new ClusterState(
+                    servers,
+                    send(state.network(), position, transition, servers),
+                    histories.after(state.history(), state.servers()[position], transition),
+                    state.used() + use,
+                    step);
+        } catch (GuaranteeBroken broken) {
+            finding.failed(step.way(), broken);
+        } catch (IndexOutOfBoundsException unknown) {
+            finding.failed(
+                    step.way(),
+                    Finding.OWN_CHECK,
+                    "it commits an entry that it has not written, or serves an unknown read");
+        }
+        return null;
     }
 
     private Network send(Network before, int position, Transition transition, ServerState[] servers) {
@@ -282,75 +320,58 @@ public final class StateSpace {
         return network;
     }
 
-    private void visit(Node node) {
-        if (visited.add(hash(node))) {
-            next.add(node);
-            if (looksAhead && violation == null && endangersCommittedEntry(node)) {
-                lookAhead(node);
+    private void visit(ClusterState state) {
+        if (finding.exists() || !visited.add(state.hash())) {
+            return;
+        }
+        next.add(state);
+        if (looksAhead && state.endangersCommittedEntry()) {
+            lookAhead(state);
+        }
+        if (bounds.hasLeases()) {
+            readAtLeaders(state);
+        }
+        if (bounds.finallyWithin() > 0 && steps <= bounds.finallyWithin()) {
+            runFairly(state);
+        }
+    }
+
+    /** A read by lease changes nothing, so it is tried in every state and does not count towards the bound. */
+    private void readAtLeaders(ClusterState state) {
+        var read = new Event.Read(state.history().guarantees().reads() + 1);
+        for (int position = 0; position < state.servers().length; position++) {
+            if (state.servers()[position].isLeader()) {
+                var step = new Step(state.last(), new Happened(position + 1, read));
+                after(state, position, states.after(state.servers()[position], read), step, 0);
             }
         }
     }
 
-    /** Whether, if all servers crashed now, a majority would vote for one that lacks a committed entry (P 5.4.1). */
-    private static boolean endangersCommittedEntry(Node node) {
-        LogPosition committed = node.history().figure3().lastCommitted();
-        for (ServerState candidate : node.servers()) {
-            int votes = 0;
-            for (ServerState voter : node.servers()) {
-                votes += candidate
-                                .durable()
-                                .getLast()
-                                .isAtLeastAsUpToDateAs(voter.durable().getLast())
-                        ? 1
-                        : 0;
+    private void runFairly(ClusterState state) {
+        for (Outage outage : Outage.all(state)) {
+            if (finding.exists() || !fairRuns.add(outage.hash(state)) || !outage.leavesMajority(state)) {
+                continue;
             }
-            if (votes > node.servers().length / 2 && !candidate.durable().contains(committed)) {
-                return true;
+            var cluster = clusterIn(state, state.history().guarantees().copy());
+            try {
+                new FairRun(cluster, outage, bounds.transfers() > 0).run();
+            } catch (RuntimeException | AssertionError | StackOverflowError failure) {
+                finding.failedAfter(state, outage, cluster.way(), failure);
             }
         }
-        return false;
     }
 
-    private void lookAhead(Node node) {
+    private void lookAhead(ClusterState state) {
         looksAhead = false; // if this core cannot win that election, it would fail in thousands of similar states too
         int slow =
-                (int) Arrays.stream(node.servers()).filter(ServerState::isSlow).count();
+                (int) Arrays.stream(state.servers()).filter(ServerState::isSlow).count();
         var ahead = new StateSpace(
-                this, new Bounds(bounds.servers(), Math.min(bounds.terms() + 1, Bounds.MAX), 0, 0, slow, 0));
-        ahead.visit(new Node(
-                node.servers(), Network.empty(bounds.servers(), renamings.count()), node.history(), 0, node.last()));
-        for (int i = 0; i < ahead.next.size() && ahead.next.size() < MAX_STATES_AHEAD && ahead.violation == null; i++) {
+                this,
+                new Bounds(bounds.servers(), Math.min(bounds.terms() + 1, Bounds.MAX), 0, 0, slow, 0)
+                        .withSpares(bounds.spares()));
+        ahead.visit(new ClusterState(state.servers(), noMessages(), state.history(), 0, state.last()));
+        for (int i = 0; i < ahead.next.size() && ahead.next.size() < MAX_STATES_AHEAD && !finding.exists(); i++) {
             ahead.expand(ahead.next.get(i));
         }
-        violation = ahead.violation;
-    }
-
-    /** The same for states that differ only in the names of the servers. */
-    private long hash(Node node) {
-        long least = Long.MAX_VALUE;
-        for (int renaming = 0; renaming < renamings.count(); renaming++) {
-            long sum = node.network().hashes()[renaming] + 31 * node.history().hashes()[renaming] + node.used();
-            for (ServerState server : node.servers()) {
-                sum += server.hashes()[renaming];
-            }
-            least = Math.min(least, Fingerprints.mix(sum));
-        }
-        return least;
-    }
-
-    private void fail(Node node, int position, Event event, String guarantee, String what) {
-        var way = new ArrayList<Happened>();
-        way.add(new Happened(position + 1, event));
-        for (var step = node.last(); step != null; step = step.previous()) {
-            way.addFirst(step.happened());
-        }
-        violation = new Violation(
-                guarantee,
-                renamings.inShort(what),
-                way.stream()
-                        .map(happened -> "server " + happened.server() + " "
-                                + renamings.inShort(happened.event().text()))
-                        .toList(),
-                ExplorerRun.of(bounds.servers(), elections, way));
     }
 }

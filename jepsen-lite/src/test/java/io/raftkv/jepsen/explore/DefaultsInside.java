@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Runs the default searches on the core of this class's loader. Given the name of the {@link Elections}, it answers with
- * what the first violation's run breaks in the explorer, or with nothing.
+ * what the first violation's run breaks in the explorer, or with nothing if there is no violation.
  */
 public final class DefaultsInside implements UnaryOperator<String> {
 
@@ -21,7 +21,10 @@ public final class DefaultsInside implements UnaryOperator<String> {
                     .lookingAhead()
                     .search(progress -> progress.steps() < search.events());
             if (found.isPresent()) {
-                return repeat(found.get().explorerRun(), new Run(search.bounds().servers(), elections, step -> {}));
+                String run = found.get().explorerRun();
+                return run.isEmpty()
+                        ? found.get().guarantee() + ", without a run"
+                        : repeat(run, new Run(search.bounds().founders(), elections, step -> {}));
             }
         }
         return "";

@@ -49,8 +49,8 @@ public final class ModelServer {
     }
 
     /**
-     * A server outside of a {@link World}, which never installs a snapshot. The caller steps its {@link #raft()}, and
-     * passes the effects to {@link #write}.
+     * A server outside of a {@link World}, which does not learn the commands in a snapshot that it installs. The caller
+     * steps its {@link #raft()}, and passes the effects to {@link #write}.
      *
      * @param random draws the election timeouts
      */
@@ -185,7 +185,7 @@ public final class ModelServer {
     }
 
     /** Index of the last command that the state machine has applied, 0 for none. */
-    long appliedCommand() {
+    public long appliedCommand() {
         if (isRunning && unforced.isEmpty()) {
             apply();
         }
@@ -193,7 +193,7 @@ public final class ModelServer {
     }
 
     /** The state machine makes its state durable. Returns the index of the last command in it, 0 for none. */
-    long persist() {
+    public long persist() {
         persistedCommand = appliedCommand();
         return persistedCommand;
     }
