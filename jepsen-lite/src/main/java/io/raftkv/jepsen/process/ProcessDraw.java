@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
 
     /** It mounts file systems, so the user must ask for it. */
     private static final String MOUNTING = "disk-full";
+
+    /** Its checker searches through the orders of operations on all keys, and runs out of time with more clients. */
+    private static final Map<String, Integer> MOST_CLIENTS = Map.of("kv", 4);
 
     private static final int MOST_FAULTS = 3;
     private static final int RACING_CLIENTS = 16;
@@ -84,11 +88,12 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
         var random = new SplittableRandom(seed).split();
         var names = new ArrayList<>(faults);
         Collections.shuffle(names, random);
+        String workload = workloads.get(Math.floorMod(seed - 1, workloads.size()));
         return new TestSpec(
-                workloads.get(Math.floorMod(seed - 1, workloads.size())),
+                workload,
                 String.join("+", names.subList(0, Math.min(names.size(), random.nextInt(1, MOST_FAULTS + 1)))),
                 random.nextInt(8) == 0 ? 5 : 3,
-                random.nextInt(3, 13),
+                clients(workload, random.nextInt(3, 13)),
                 50 << random.nextInt(4),
                 Duration.ofSeconds(random.nextLong(15, 26)),
                 seed);
@@ -101,6 +106,11 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
      */
     TestSpec race(int turn, long seed) {
         Duration time = turn == 0 ? FIRST_RACE : RACE;
-        return new TestSpec(workloads.get(turn % workloads.size()), "none", 1, RACING_CLIENTS, FULL_SPEED, time, seed);
+        String workload = workloads.get(turn % workloads.size());
+        return new TestSpec(workload, "none", 1, clients(workload, RACING_CLIENTS), FULL_SPEED, time, seed);
+    }
+
+    private static int clients(String workload, int wanted) {
+        return Math.min(wanted, MOST_CLIENTS.getOrDefault(workload, wanted));
     }
 }
