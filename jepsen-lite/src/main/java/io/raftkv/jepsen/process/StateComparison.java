@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -34,6 +35,12 @@ import java.util.stream.Collectors;
 final class StateComparison {
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
+
+    /** A member may read the parts of its status at different moments, so one look proves nothing. */
+    private static final int LOOKS_FOR_PROOF = 20;
+
+    /** How far a member has come: its revision, and the indexes of its last committed and its last applied entry. */
+    private record Position(long revision, long committed, long applied) {}
 
     private final Map<Long, ManagedChannel> members = new TreeMap<>();
     private final Map<Long, StatusResponse> statuses = new HashMap<>();
@@ -65,13 +72,26 @@ final class StateComparison {
 
     private Verdict verdict() {
         var hashes = new TreeMap<Long, HashKVResponse>();
+        var positions = new TreeMap<Long, Position>();
         long revision = 0;
         long asked = 0;
         try {
-            for (long id : members.keySet()) {
-                asked = id;
-                revision = Math.max(revision, revision(id));
-            }
+            int equalLooks = 0;
+            do {
+                var before = Map.copyOf(positions);
+                for (long id : members.keySet()) {
+                    asked = id;
+                    positions.put(id, position(id));
+                }
+                equalLooks = positions.equals(before) ? equalLooks + 1 : 1;
+                if (equalLooks == LOOKS_FOR_PROOF) {
+                    return differentRevisions(positions);
+                }
+            } while (differAfterTheSameLog(positions) && mayTryAgain());
+            revision = positions.values().stream()
+                    .mapToLong(Position::revision)
+                    .max()
+                    .orElse(0);
             do {
                 for (long id : members.keySet()) {
                     asked = id;
@@ -101,6 +121,22 @@ final class StateComparison {
                         + StoreDifference.text(members.keySet(), this::read));
     }
 
+    private static boolean differAfterTheSameLog(Map<Long, Position> positions) {
+        return distinct(positions, Position::revision) > 1
+                && distinct(positions, Position::applied) == 1
+                && positions.values().stream()
+                        .allMatch(each -> each.applied() > 0 && each.applied() == each.committed());
+    }
+
+    private static Verdict differentRevisions(SortedMap<Long, Position> positions) {
+        return new Verdict.Invalid("all members have applied the log up to entry "
+                + positions.firstEntry().getValue().applied() + ", but their revisions differ: "
+                + positions.entrySet().stream()
+                        .map(each -> "S" + each.getKey() + " is at "
+                                + each.getValue().revision())
+                        .collect(Collectors.joining(", ")));
+    }
+
     private Optional<RangeResponse> read(long id, RangeRequest request) {
         try {
             return Optional.of(KVGrpc.newBlockingStub(members.get(id))
@@ -111,8 +147,8 @@ final class StateComparison {
         }
     }
 
-    private static long distinct(Map<Long, HashKVResponse> hashes, Function<HashKVResponse, Object> part) {
-        return hashes.values().stream().map(part).distinct().count();
+    private static <T> long distinct(Map<Long, T> answers, Function<T, Object> part) {
+        return answers.values().stream().map(part).distinct().count();
     }
 
     private static String awaited(StatusResponse status) {
@@ -124,10 +160,10 @@ final class StateComparison {
                 : "it waits for entries or a snapshot from its leader";
     }
 
-    private long revision(long id) {
+    private Position position(long id) {
         StatusResponse status = stub(id).status(StatusRequest.getDefaultInstance());
         statuses.put(id, status);
-        return status.getHeader().getRevision();
+        return new Position(status.getHeader().getRevision(), status.getRaftIndex(), status.getRaftAppliedIndex());
     }
 
     /** Waits until the member has this revision. */
@@ -140,7 +176,7 @@ final class StateComparison {
                 if (refused.getStatus().getCode() != Status.Code.OUT_OF_RANGE || !mayTryAgain()) {
                     throw refused;
                 }
-                revision(id); // in case that it never gets there
+                var unused = position(id); // for the report, if the member never gets there
             }
         }
     }

@@ -63,6 +63,23 @@ class StateComparisonTest {
                 .isEqualTo("S2 is stuck at revision 23 of 30, at entry 0: it waits for a leader");
     }
 
+    @Test
+    void membersThatHaveAppliedTheSameLogMustBeAtTheSameRevision() throws IOException {
+        var members = Map.of(1L, start(new Member(23, 7).after(40)), 2L, start(new Member(22, 7).after(40)));
+
+        assertThat(compared(members))
+                .isEqualTo(new Verdict.Invalid(
+                        "all members have applied the log up to entry 40, but their revisions differ: S1 is at"
+                                + " 23, S2 is at 22"));
+    }
+
+    @Test
+    void memberThatIsBehindInTheLogMayBeAtAnEarlierRevision() throws IOException {
+        var members = Map.of(1L, start(new Member(23, 7).after(40)), 2L, start(new Member(22, 7).after(39)));
+
+        assertThat(compared(members)).isInstanceOf(Verdict.Valid.class);
+    }
+
     private static Verdict compared(Map<Long, Endpoint> members) {
         return StateComparison.of(members, Duration.ofMinutes(1));
     }
@@ -83,15 +100,25 @@ class StateComparisonTest {
 
         private final int data;
         private long revision;
+        private long applied;
 
         Member(long revision, int data) {
             this.revision = revision;
             this.data = data;
         }
 
+        synchronized Member after(long entry) {
+            applied = entry;
+            return this;
+        }
+
         @Override
         public synchronized void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-            observer.onNext(StatusResponse.newBuilder().setHeader(header()).build());
+            observer.onNext(StatusResponse.newBuilder()
+                    .setHeader(header())
+                    .setRaftIndex(applied)
+                    .setRaftAppliedIndex(applied)
+                    .build());
             observer.onCompleted();
         }
 
