@@ -272,6 +272,24 @@ jobs:
           name: jepsen-reports
           path: target/jepsen
 
+  released-etcd:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # The bugs of jepsen-lite/found.md, in old versions of etcd. The runner has Go.
+      - run: .ci/released-etcd
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: released-etcd-reports
+          path: target/etcd/reports
+
   diagnose:
     runs-on: ubuntu-latest
     timeout-minutes: 45

@@ -200,6 +200,7 @@
         <include>jepsen-lite/examples/go/storage.go</include>
         <include>jepsen-lite/examples/javascript/node.js</include>
         <include>jepsen-lite/examples/python/node.py</include>
+        <include>jepsen-lite/found.md</include>
         <include>jepsen-lite/mistakes.md</include>
         <include>jepsen-lite/nodes.md</include>
         <include>kv-client/README.md</include>
