@@ -228,7 +228,46 @@ final class StoreMistakes {
                             "lock.Line",
                             ".addCompare(isHeld(place))\n"
                                     + "                .addSuccess(RequestOp.newBuilder().setRequestRange(ahead))",
-                            ".addSuccess(RequestOp.newBuilder().setRequestRange(ahead))")));
+                            ".addSuccess(RequestOp.newBuilder().setRequestRange(ahead))")),
+            // A client that keeps a cache cannot tell what a deletion has removed. It watches with prev_kv.
+            Mutant.of(
+                    "the event of a deletion lacks the previous pair",
+                    Trial.DRAWN,
+                    1,
+                    ofServer(
+                            "mvcc.PastEvent",
+                            "history.before(revision(), key)",
+                            "isDeletion() ? null : history.before(revision(), key)")),
+            // A client takes the first events of a Txn for all of them. It accepts fragments, and the Txn is large.
+            Mutant.of(
+                    "the last fragment but one is not marked as a fragment",
+                    Trial.DRAWN,
+                    1,
+                    ofServer("watch.Deliveries", "i < parts.size() - 1 ?", "i < parts.size() - 2 ?")),
+            // A client believes that its Txn has succeeded. The comparison had failed, and the first answer was lost.
+            Mutant.of(
+                    "a Txn that is repeated in a session always says that it has succeeded",
+                    Trial.DRAWN,
+                    1,
+                    ofServer("state.Sessions", ".setSucceeded(txn.getSucceeded())", ".setSucceeded(true)")),
+            // The store grows although the alarm NOSPACE is active. Clients put keys in nested Txns.
+            Mutant.of(
+                    "the puts of a nested Txn need no space",
+                    Trial.DRAWN,
+                    1,
+                    ofServer("state.SpaceNeeded", "bytes += by(operation.getRequestTxn());", "")),
+            // Puts are accepted although a member is still full. An operator has cleared the alarm of another member.
+            Mutant.of(
+                    "clearing an alarm clears those of all members",
+                    Trial.DRAWN,
+                    1,
+                    ofServer("state.ActiveAlarms", "!other.equals(alarm)", "other.getAlarm() != alarm.getAlarm()")),
+            // A client that goes on watching after a stream of keys misses changes. They were made between two parts.
+            Mutant.of(
+                    "a stream of keys names the revision of its last part",
+                    Trial.DRAWN,
+                    1,
+                    ofServer("kv.RangeParts", "revision == 0 ? part.revision() : revision", "part.revision()")));
 
     private StoreMistakes() {}
 }
