@@ -101,7 +101,9 @@ final class AnswerWatch {
             });
         }
         boolean mayBeLost = asked.arrived <= asked.calmSince
-                && (failure instanceof RaftException.OutcomeUnknown || failure instanceof UnknownOutcomeException);
+                && Thrown.causes(failure)
+                        .anyMatch(cause -> cause instanceof RaftException.OutcomeUnknown
+                                || cause instanceof UnknownOutcomeException);
         if (asked.calmSince >= 0 && !mayBeLost && first == null) {
             first = new Neglect(
                     asked,

@@ -48,6 +48,9 @@ public final class SimulatedServers implements Servers<Attempt> {
     private static final int MAX_REQUEST_BYTES = 4096;
     private static final long COMPACTION_NANOS = 20_000_000;
 
+    /** A step may free a single version, and clients can wait for the last one. */
+    private static final long BETWEEN_STEPS_NANOS = 1_000_000;
+
     /** One checkup of so many also writes many keys, which takes longer. */
     private static final int THOROUGH_CHECKUP = 20;
 
@@ -138,10 +141,12 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     /** Frees compacted revisions. A real server does this in a separate loop. */
     private void freeCompactedRevisions() {
-        cluster.ids().stream()
-                .filter(cluster::isRunning)
-                .forEach(server -> storeOf(server).compaction().step());
-        simulation.schedule(COMPACTION_NANOS, this::freeCompactedRevisions);
+        boolean isMoreToDo = false;
+        for (long server : cluster.ids()) {
+            isMoreToDo |=
+                    cluster.isRunning(server) && storeOf(server).compaction().step();
+        }
+        simulation.schedule(isMoreToDo ? BETWEEN_STEPS_NANOS : COMPACTION_NANOS, this::freeCompactedRevisions);
     }
 
     @Override

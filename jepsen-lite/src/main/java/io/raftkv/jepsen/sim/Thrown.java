@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Says what an exception that ends a simulated run reveals about the servers. */
 final class Thrown {
@@ -72,7 +73,8 @@ final class Thrown {
                 : "";
     }
 
-    private static Stream<Throwable> causes(Throwable thrown) {
+    /** An exception and its causes; none for null. */
+    static Stream<Throwable> causes(@Nullable Throwable thrown) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause);
     }
 

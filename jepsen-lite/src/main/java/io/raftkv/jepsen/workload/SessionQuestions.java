@@ -61,7 +61,7 @@ final class SessionQuestions {
             return store.openSession().handle((opened, failure) -> {
                 if (failure != null) {
                     var cause = Objects.requireNonNullElse(failure.getCause(), failure);
-                    throw new NotDoneException("no session was opened: " + cause.getMessage());
+                    throw new NotDoneException("no session was opened: " + cause.getMessage(), cause);
                 }
                 return id.updateAndGet(first -> first == 0 ? opened : first);
             });
