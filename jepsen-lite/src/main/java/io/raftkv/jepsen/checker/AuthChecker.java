@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * number of the {@code login} whose token was sent, the keys that are {@code leased} by the request's lease, and {@code
  * caughtUp} if the server has answered a linearizable request first. An answer has {@code refused} with the reason, or the
  * response of the Auth service. It may list the values that were {@code seen}, and the leased keys that are {@code left}.
+ * Everybody may ask for {@code AuthStatus}, unless its refusal is marked as {@code excused}.
  */
 public final class AuthChecker implements Checker {
 
@@ -185,7 +186,7 @@ public final class AuthChecker implements Checker {
 
         private Verdict.@Nullable Invalid judge(Request request) {
             if (request.function().equals("AuthStatus")) {
-                return request.isRefusedToClient() ? violation("refused", "AuthStatus was refused", request) : null;
+                return request.isRefusedToClient() && !request.answer.isSet("excused") ? violation("refused", "AuthStatus was refused", request) : null;
             }
             var needs = new Needs(request.function(), request.message(), request.argument.texts("leased"));
             if (request.isRefusedToClient() && !mayBeRefused(request, needs)) {

@@ -71,6 +71,7 @@ public sealed interface Program {
             // Frequent snapshots, so that a server that was away for a while needs one.
             command.add("--snapshot-count=1000");
             command.add("--snapshot-catchup-entries=100");
+            command.add("--bcrypt-cost=4"); // the usual cost would leave no time for anything but logins
             return command;
         }
 

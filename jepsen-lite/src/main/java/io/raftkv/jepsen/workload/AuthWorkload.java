@@ -73,10 +73,6 @@ final class AuthWorkload implements Workload {
             return lead(login(ROOT, ROOT_PASSWORD), Login.NOBODY);
         }
         long spareHashes = FIRST_HASHES + operations / OPERATIONS_PER_HASH - hashes;
-        if (agenda.isEmpty() && random.nextInt(7) == 0) {
-            // After a new password, or after disabling, all users must be able to log in again.
-            plan(random, spareHashes > 1 + AccountQuestions.USERS.size());
-        }
         if (!agenda.isEmpty()) {
             return lead(agenda.getFirst(), root());
         }
@@ -89,6 +85,11 @@ final class AuthWorkload implements Workload {
         if (spareHashes > 0 && random.nextInt(4 * OPERATIONS_PER_HASH) == 0) {
             var guesses = List.of(formerPasswords.getOrDefault(name, ROOT_PASSWORD), "", String.valueOf(password));
             return lead(login(name, anyOf(random, guesses)), Login.NOBODY);
+        }
+        if (random.nextInt(7) == 0) {
+            // After a new password, or after disabling, all users must be able to log in again.
+            plan(random, spareHashes > 1 + AccountQuestions.USERS.size());
+            return lead(agenda.getFirst(), root());
         }
         if (random.nextInt(20) == 0) {
             return lead(AccountQuestions.change(random, expected, ""), anyLogin(random));

@@ -189,7 +189,9 @@ final class Visit {
         if (refusal.isEmpty() || (wasUnidentified && login.number != 0 && !rpc.isRaftKv())) {
             return CompletableFuture.failedFuture(failure);
         }
-        Map<String, Object> refused = Map.of(EtcdStore.REFUSED, refusal);
+        boolean mayRefuse = !rpc.isRaftKv() && question.function().equals("AuthStatus"); // etcd 3.5 tells only root
+        Map<String, Object> refused =
+                mayRefuse ? Map.of(EtcdStore.REFUSED, refusal, "excused", true) : Map.of(EtcdStore.REFUSED, refusal);
         if (question.lease() == 0) {
             return CompletableFuture.completedFuture(refused);
         }
