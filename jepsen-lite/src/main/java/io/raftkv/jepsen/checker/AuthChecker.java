@@ -44,6 +44,9 @@ public final class AuthChecker implements Checker {
     /** The function that disables authentication at the end. Nothing is judged from there on. */
     public static final String CLOSE = "close";
 
+    /** The function that ends the {@code Watch} with a {@code watchId}. Its answer is the rest of that watch's answer. */
+    public static final String END_WATCH = "end-watch";
+
     private static final String LOGIN = "Authenticate";
 
     /** Tokens expire, by default after five minutes of a clock that faults may have set. */
@@ -124,6 +127,7 @@ public final class AuthChecker implements Checker {
         private final long firstFault;
         private final Map<Long, Token> tokens = new HashMap<>();
         private final Map<String, Request> writers = new HashMap<>();
+        private final Map<Long, Request> watches = new HashMap<>();
 
         Judge(PossibleAccounts accounts, long firstFault) {
             this.accounts = accounts;
@@ -137,7 +141,11 @@ public final class AuthChecker implements Checker {
             long refused = 0;
             for (Request request : requests) {
                 if (request.isAnswered() && request.operation.completedAt() < accounts.end()) {
-                    var violation = request.function().equals(LOGIN) ? login(request) : judge(request);
+                    var violation = switch (request.function()) {
+                        case LOGIN -> login(request);
+                        case END_WATCH -> endWatch(request);
+                        default -> judge(request);
+                    };
                     if (violation != null) {
                         return violation;
                     }
@@ -184,9 +192,26 @@ public final class AuthChecker implements Checker {
             return null;
         }
 
+        /** Judges a watch once more, as one request that has lasted until now. */
+        private Verdict.@Nullable Invalid endWatch(Request end) {
+            Request watch = watches.get(end.message().number("watchId"));
+            if (watch == null) {
+                return null;
+            }
+            Operation begun = watch.operation;
+            var whole = new Operation(
+                    begun.invocation(), begun.invokedAt(), end.operation.completion(), end.operation.completedAt());
+            return judge(new Request(whole, watch.argument, end.answer));
+        }
+
         private Verdict.@Nullable Invalid judge(Request request) {
+            if (request.function().equals("Watch")) {
+                watches.put(request.message().number("watchId"), request);
+            }
             if (request.function().equals("AuthStatus")) {
-                return request.isRefusedToClient() && !request.answer.isSet("excused") ? violation("refused", "AuthStatus was refused", request) : null;
+                return request.isRefusedToClient() && !request.answer.isSet("excused")
+                        ? violation("refused", "AuthStatus was refused", request)
+                        : null;
             }
             var needs = new Needs(request.function(), request.message(), request.argument.texts("leased"));
             if (request.isRefusedToClient() && !mayBeRefused(request, needs)) {
@@ -196,8 +221,8 @@ public final class AuthChecker implements Checker {
                                 + ") although its client has the right",
                         request);
             }
-            boolean hasPassed = !request.isRefusedToClient() || request.answer.isSet("created");
-            if (hasPassed && !(mayBeAllowed(request, needs, during(request)) && mayOutlastDisabling(request))) {
+            if (!request.isRefusedToClient()
+                    && !(mayBeAllowed(request, needs, during(request)) && mayOutlastDisabling(request))) {
                 return violation("allowed", request.function() + " was allowed to a client without the right", request);
             }
             if (request.answer.fields().containsKey("left")

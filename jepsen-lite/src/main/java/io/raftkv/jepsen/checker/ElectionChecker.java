@@ -89,6 +89,9 @@ public final class ElectionChecker implements Checker {
 
         void campaign() throws WrongAnswerException {
             if (answer.isSet("gaveUp")) {
+                require(
+                        answer.number("leasedAt") == 0,
+                        "a candidate was told that its lease has ended, but the lease exists");
                 return;
             }
             EtcdMessage leader = answer.message("leader");

@@ -19,7 +19,7 @@ public final class HandoverChecker implements Checker {
     /** After the faults. Answers a list of the clients that are still {@code waiting}, after so many {@code seconds}. */
     public static final String SETTLE = "settle";
 
-    /** After the faults. Succeeds if a client that stops waiting loses its place. */
+    /** After the faults. Succeeds if a holder can ask again, and a client that stops waiting loses its place. */
     public static final String GIVE_UP = "give-up";
 
     /** The answer to a hand-over that has worked. */
@@ -30,7 +30,8 @@ public final class HandoverChecker implements Checker {
 
     static final Set<String> FUNCTIONS = Set.of(HAND_OVER, SETTLE, GIVE_UP);
 
-    private static final String LOST_PLACE = "mutex: session is expired";
+    /** The error for a client whose key was deleted while it waited. */
+    public static final String LOST_PLACE = "mutex: session is expired";
 
     @Override
     public String name() {

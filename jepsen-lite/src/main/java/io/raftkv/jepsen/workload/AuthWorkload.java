@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -44,6 +45,7 @@ final class AuthWorkload implements Workload {
     private final Map<String, Login> current = new HashMap<>();
     private final Map<String, Login> former = new HashMap<>();
     private final Map<String, String> formerPasswords = new HashMap<>();
+    private final UserWatches watches = new UserWatches();
 
     /** The accounts after the answered changes. They only guide the draws, so they may be wrong. */
     private Accounts expected = Accounts.NONE;
@@ -112,10 +114,15 @@ final class AuthWorkload implements Workload {
 
     /** A request that changes no account. */
     private Attempt ask(RandomGenerator random) {
+        Optional<Question> end = watches.end(operations);
+        if (end.isPresent()) {
+            return new Visit(end.get(), Login.NOBODY, root(), operations, false).attempt(() -> {});
+        }
         Login login = anyLogin(random);
         Question question = random.nextInt(12) == 0
                 ? AccountQuestions.read(random)
-                : new KeyQuestions(random, operations, needs -> needs.mustBeAllowed(expected, login.user())).draw();
+                : new KeyQuestions(random, operations, needs -> needs.mustBeAllowed(expected, login.user()), watches)
+                        .draw();
         boolean catchesUp = !question.isLinearizable() || random.nextInt(4) == 0;
         return new Visit(question, login, root(), operations, catchesUp).attempt(() -> {});
     }

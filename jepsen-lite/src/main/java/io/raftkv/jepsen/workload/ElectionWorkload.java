@@ -1,20 +1,15 @@
 package io.raftkv.jepsen.workload;
 
-import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
-import io.raftkv.client.proto.v3electionpb.CampaignRequest;
 import io.raftkv.client.proto.v3electionpb.CampaignResponse;
 import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
 import io.raftkv.client.proto.v3electionpb.LeaderKey;
-import io.raftkv.client.proto.v3electionpb.LeaderRequest;
 import io.raftkv.client.proto.v3electionpb.LeaderResponse;
-import io.raftkv.client.proto.v3electionpb.ProclaimRequest;
 import io.raftkv.client.proto.v3electionpb.ProclaimResponse;
-import io.raftkv.client.proto.v3electionpb.ResignRequest;
 import io.raftkv.client.proto.v3electionpb.ResignResponse;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.ElectionChecker;
@@ -75,7 +70,7 @@ final class ElectionWorkload implements Workload {
     }
 
     private final Map<Integer, Candidate> candidates = new HashMap<>();
-    private final Handovers<CampaignResponse> handovers = new Handovers<>(new Campaigns());
+    private final Handovers<CampaignResponse> handovers = new Handovers<>(new Elections());
 
     /** The highest revision that any client has seen. With real servers, other threads raise it. */
     private final AtomicLong seen = new AtomicLong(1);
@@ -88,7 +83,7 @@ final class ElectionWorkload implements Workload {
         Candidate candidate = candidates.get(client);
         int kind = random.nextInt(20);
         if (kind < 2) {
-            return kind == 0 ? handovers.next(random) : observeLastChange(random);
+            return kind == 0 ? handovers.next(random) : Elections.observeLastChange(handovers, random);
         }
         if (kind < 7) {
             return kind < 5 ? leader(name) : observe(name, Duration.ofMillis(random.nextBoolean() ? 0 : 50));
@@ -149,7 +144,7 @@ final class ElectionWorkload implements Workload {
     }
 
     private static CompletableFuture<Evidence> awaitLead(Rpc rpc, String name, long lease, String value) {
-        var call = campaign(rpc, Etcd.bytes(name), lease, value);
+        var call = Elections.campaign(rpc, Etcd.bytes(name), lease, value);
         var lead = call.first();
         return rpc.within(Handovers.PATIENCE, lead).thenCompose(hasWon -> {
             if (!lead.isDone()) {
@@ -157,16 +152,15 @@ final class ElectionWorkload implements Workload {
                 return CompletableFuture.completedFuture(new Evidence().with("gaveUp", true));
             }
             return lead.thenApply(won -> {
-                var evidence = new Evidence().at(won.getHeader());
-                evidence.revisions.add(won.getLeader().getRev());
-                return evidence.with("lease", lease).with("leader", PlainMessage.of(won.getLeader()));
-            });
+                        var evidence = new Evidence().at(won.getHeader());
+                        evidence.revisions.add(won.getLeader().getRev());
+                        return evidence.with("lease", lease).with("leader", PlainMessage.of(won.getLeader()));
+                    })
+                    .exceptionallyCompose(failure ->
+                            lease != 0 && String.valueOf(failure.getMessage()).endsWith(HandoverChecker.LOST_PLACE)
+                                    ? probe(rpc, lease, new Evidence().with("gaveUp", true))
+                                    : CompletableFuture.failedFuture(failure));
         });
-    }
-
-    private static Call<CampaignResponse> campaign(Rpc rpc, ByteString name, long lease, String value) {
-        var request = CampaignRequest.newBuilder().setName(name).setLease(lease).setValue(Etcd.bytes(value));
-        return rpc.open(ElectionGrpc.getCampaignMethod(), request.build());
     }
 
     private Attempt proclaim(LeaderKey key, String value) {
@@ -174,22 +168,12 @@ final class ElectionWorkload implements Workload {
                 "proclaim",
                 key,
                 Map.of("value", value),
-                rpc -> proclaim(rpc, key, value).thenApply(ProclaimResponse::getHeader));
-    }
-
-    private static CompletableFuture<ProclaimResponse> proclaim(Rpc rpc, LeaderKey key, String value) {
-        var request = ProclaimRequest.newBuilder().setLeader(key).setValue(Etcd.bytes(value));
-        return rpc.ask(ElectionGrpc.getProclaimMethod(), request.build());
+                rpc -> Elections.proclaim(rpc, key, value).thenApply(ProclaimResponse::getHeader));
     }
 
     private Attempt resign(LeaderKey key) {
-        return asLeader("resign", key, Map.of(), rpc -> resign(rpc, key).thenApply(ResignResponse::getHeader));
-    }
-
-    private static CompletableFuture<ResignResponse> resign(Rpc rpc, LeaderKey key) {
-        return rpc.ask(
-                ElectionGrpc.getResignMethod(),
-                ResignRequest.newBuilder().setLeader(key).build());
+        return asLeader(
+                "resign", key, Map.of(), rpc -> Elections.resign(rpc, key).thenApply(ResignResponse::getHeader));
     }
 
     private Attempt revoke(LeaderKey key) {
@@ -208,7 +192,6 @@ final class ElectionWorkload implements Workload {
             Function<Rpc, CompletableFuture<ResponseHeader>> request) {
         var argument = new TreeMap<>(more);
         argument.put("leader", PlainMessage.of(key));
-        var probe = Etcd.put("probe", "").toBuilder().setLease(key.getLease()).build();
         return attempt(
                 function,
                 key.getName().toStringUtf8(),
@@ -216,19 +199,22 @@ final class ElectionWorkload implements Workload {
                 rpc -> request.apply(rpc)
                         .thenApply(header -> new Evidence().at(header))
                         .exceptionallyCompose(failure -> refusal(failure, ElectionChecker.NOT_LEADER))
-                        // A put proves that the lease still exists, and a refused one that it does not.
-                        .thenCompose(evidence -> rpc.ask(KVGrpc.getPutMethod(), probe)
-                                .handle((put, failure) -> {
-                                    if (put == null) {
-                                        if (Call.causeOf(failure) instanceof UnknownOutcomeException unknown) {
-                                            throw unknown;
-                                        }
-                                        return evidence.with("hasNoLease", true);
-                                    }
-                                    evidence.revisions.add(put.getHeader().getRevision());
-                                    return evidence.with(
-                                            "leasedAt", put.getHeader().getRevision());
-                                })));
+                        .thenCompose(evidence -> probe(rpc, key.getLease(), evidence)));
+    }
+
+    /** A put with a lease proves that the lease still exists. */
+    private static CompletableFuture<Evidence> probe(Rpc rpc, long lease, Evidence evidence) {
+        var request = Etcd.put("probe", "").toBuilder().setLease(lease).build();
+        return rpc.ask(KVGrpc.getPutMethod(), request).handle((put, failure) -> {
+            if (put != null) {
+                evidence.revisions.add(put.getHeader().getRevision());
+                return evidence.with("leasedAt", put.getHeader().getRevision());
+            }
+            if (Call.causeOf(failure) instanceof UnknownOutcomeException unknown) {
+                throw unknown;
+            }
+            return evidence.with("hasNoLease", true);
+        });
     }
 
     private Attempt leader(String name) {
@@ -236,7 +222,7 @@ final class ElectionWorkload implements Workload {
                 "leader",
                 name,
                 Map.of(),
-                rpc -> rpc.ask(ElectionGrpc.getLeaderMethod(), about(name))
+                rpc -> rpc.ask(ElectionGrpc.getLeaderMethod(), Elections.about(name))
                         .thenApply(leader ->
                                 new Evidence().at(leader.getHeader()).with("kv", PlainMessage.of(leader.getKv())))
                         .exceptionallyCompose(failure -> refusal(failure, ElectionChecker.NO_LEADER)));
@@ -250,7 +236,7 @@ final class ElectionWorkload implements Workload {
 
     private Attempt observe(String name, Duration pause) {
         return attempt("observe", name, Map.of(), rpc -> {
-            var call = rpc.open(ElectionGrpc.getObserveMethod(), about(name), pause);
+            var call = rpc.open(ElectionGrpc.getObserveMethod(), Elections.about(name), pause);
             return rpc.after(OBSERVATION).thenApply(over -> {
                 var evidence = new Evidence();
                 var reports = new ArrayList<Object>();
@@ -264,52 +250,6 @@ final class ElectionWorkload implements Workload {
                 return evidence.with("reports", reports);
             });
         });
-    }
-
-    /** Under a new name, an observer must learn of the last change, which comes at about the moment at which it begins. */
-    private Attempt observeLastChange(RandomGenerator random) {
-        String name = handovers.newName();
-        Duration start = Handovers.moment(random);
-        Duration pause = random.nextBoolean() ? Duration.ZERO : Handovers.moment(random);
-        boolean isSucceeded = random.nextBoolean();
-        return new Attempt(
-                HandoverChecker.HAND_OVER,
-                name,
-                isSucceeded ? "observe a successor" : "observe a value",
-                store -> Rpc.at(
-                        store,
-                        rpc -> handovers.begin(rpc, name).thenCompose(pair -> {
-                            var observer = rpc.after(start)
-                                    .thenApply(over -> rpc.open(ElectionGrpc.getObserveMethod(), about(name), pause));
-                            LeaderKey key = pair.turn().getLeader();
-                            var changed = proclaim(rpc, key, "first").thenCompose(first -> proclaim(rpc, key, "last"));
-                            // A successor has the same value, so only its key shows the change.
-                            CompletableFuture<?> last =
-                                    isSucceeded ? changed.thenCompose(done -> succeed(rpc, pair)) : changed;
-                            long lease = isSucceeded ? pair.next() : pair.holder();
-                            var due = observer.thenCompose(call -> call.until(
-                                            report -> report.getKv().getLease() == lease
-                                                    && Etcd.value(report.getKv())
-                                                            .equals("last"))
-                                    .whenComplete((report, failure) -> call.cancel()));
-                            String debt = "an observer of " + name + " has not been told of the last change";
-                            return last.thenCompose(done -> handovers.expect(rpc, debt, due, pair, () -> "observed"));
-                        })));
-    }
-
-    private static CompletableFuture<?> succeed(Rpc rpc, Handovers.Pair<CampaignResponse> pair) {
-        var successor = campaign(rpc, pair.name(), pair.next(), "last").first();
-        return resign(rpc, pair.turn().getLeader())
-                .thenCompose(resigned -> rpc.within(Handovers.PATIENCE, successor))
-                .thenAccept(hasWon -> {
-                    if (!hasWon) {
-                        throw new UnknownOutcomeException("the successor has not won yet");
-                    }
-                });
-    }
-
-    private static LeaderRequest about(String name) {
-        return LeaderRequest.newBuilder().setName(Etcd.bytes(name)).build();
     }
 
     /** An operation that afterwards reads the keys of the election. Revisions that it cannot read are left out. */
@@ -366,18 +306,5 @@ final class ElectionWorkload implements Workload {
     @Override
     public Checker checker() {
         return new ElectionChecker();
-    }
-
-    private static final class Campaigns implements Handovers.Line<CampaignResponse> {
-
-        @Override
-        public Call<CampaignResponse> join(Rpc rpc, ByteString name, long lease) {
-            return campaign(rpc, name, lease, "");
-        }
-
-        @Override
-        public CompletableFuture<?> leave(Rpc rpc, CampaignResponse turn) {
-            return resign(rpc, turn.getLeader());
-        }
     }
 }

@@ -52,7 +52,7 @@ final class Handovers<A> {
     private static final int ROUNDS = 15;
 
     /** A response that a server owes. The debt also ends if the call fails. */
-    private record Debt(Rpc rpc, String description, CompletableFuture<?> response) {}
+    private record Debt(Rpc rpc, String name, String description, CompletableFuture<?> response) {}
 
     private final Line<A> line;
     private final Queue<Debt> debts = new ConcurrentLinkedQueue<>();
@@ -137,7 +137,7 @@ final class Handovers<A> {
             Rpc rpc, String debt, CompletableFuture<?> response, Pair<A> pair, Supplier<String> answer) {
         return rpc.within(PATIENCE, response).thenApply(hasArrived -> {
             if (!response.isDone()) {
-                debts.add(new Debt(rpc, debt, response));
+                debts.add(new Debt(rpc, pair.name.toStringUtf8(), debt, response));
                 return new Answer("still waiting");
             }
             end(rpc, pair);
@@ -161,7 +161,8 @@ final class Handovers<A> {
 
     /**
      * Answers the debts that are still open after the last round, and fails in earlier rounds as long as there are any. A
-     * server is excused if it does not answer a linearizable read: it may have stopped, or be no member any more.
+     * server is excused if it does not answer a linearizable read: it may have stopped, or be no member any more. It
+     * also owes nothing once the leases have ended.
      */
     private CompletableFuture<Answer> settle(int round) {
         var waits = List.copyOf(debts).stream().map(this::settle).toArray(CompletableFuture<?>[]::new);
@@ -179,14 +180,16 @@ final class Handovers<A> {
             debts.remove(debt);
             return CompletableFuture.completedFuture(null);
         }
+        var line = debt.rpc.ask(KVGrpc.getRangeMethod(), Etcd.prefix(debt.name + "/"));
         return debt.rpc
-                .within(PROBE, debt.rpc.ask(KVGrpc.getRangeMethod(), Etcd.get("nothing")))
+                .within(PROBE, line)
+                .thenApply(serves -> !serves || line.join().getCount() == 0)
                 .thenCombine(
                         debt.rpc.within(ROUND, debt.response),
-                        (serves, isPaid) -> (!serves || debt.response.isDone()) && debts.remove(debt));
+                        (isExcused, isPaid) -> (isExcused || debt.response.isDone()) && debts.remove(debt));
     }
 
-    /** Succeeds if a client that stops waiting loses its place. Otherwise the clients behind it would wait for its lease. */
+    /** Succeeds if a client that stops waiting loses its place, and the holder keeps its turn when it asks again. */
     private CompletableFuture<Answer> giveUp(Rpc rpc) {
         String name = newName();
         return begin(rpc, name).thenCompose(pair -> {
@@ -194,19 +197,26 @@ final class Handovers<A> {
             return requireInLine(rpc, name, 2)
                     .whenComplete((joined, failure) -> waiter.cancel())
                     .thenCompose(joined -> requireInLine(rpc, name, 1))
+                    .thenCompose(left -> rpc.within(
+                            PATIENCE, line.join(rpc, pair.name, pair.holder).first()))
+                    .thenApply(hasTurn -> {
+                        if (!hasTurn) {
+                            throw new NotDoneException("the holder of " + name + " does not get it again");
+                        }
+                        return new Answer(null);
+                    })
                     .whenComplete((left, failure) -> end(rpc, pair));
         });
     }
 
-    private static CompletableFuture<Answer> requireInLine(Rpc rpc, String name, long clients) {
+    private static CompletableFuture<Void> requireInLine(Rpc rpc, String name, long clients) {
         return rpc.after(PATIENCE)
                 .thenCompose(over -> rpc.ask(KVGrpc.getRangeMethod(), Etcd.prefix(name + "/")))
-                .thenApply(read -> {
+                .thenAccept(read -> {
                     if (read.getCount() != clients) {
                         throw new NotDoneException(
                                 read.getCount() + " clients are in the line for " + name + ", and not " + clients);
                     }
-                    return new Answer(null);
                 });
     }
 }

@@ -19,9 +19,6 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
-import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
-import io.raftkv.client.proto.etcdserverpb.WatchRequest;
-import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
 import io.raftkv.client.proto.raftkv.SessionGrpc;
 import io.raftkv.client.proto.v3electionpb.CampaignRequest;
@@ -34,14 +31,10 @@ import io.raftkv.client.proto.v3lockpb.LockGrpc;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.UnlockRequest;
 import io.raftkv.jepsen.model.EtcdMessage;
-import io.raftkv.jepsen.model.EtcdStore;
 import io.raftkv.jepsen.model.Needs;
 import io.raftkv.server.kv.SessionTicket;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -54,12 +47,12 @@ final class KeyQuestions {
 
     private static final List<String> KEYS = List.of("a", "a1", "b", "b1", "c", "d", "e", "f", "g");
 
-    private static final Duration WATCH = Duration.ofMillis(200);
     private static final int TRIES = 6;
 
     private final RandomGenerator random;
     private final long number;
     private final Predicate<Needs> isAllowed;
+    private final UserWatches watches;
 
     /** The keys of this request's lease. No other request deletes keys between {@code d} and {@code f}. */
     private final List<String> leased;
@@ -73,7 +66,8 @@ final class KeyQuestions {
      * @param number makes the lease, its keys and the values unique; positive
      * @param isAllowed what the user is expected to be allowed
      */
-    KeyQuestions(RandomGenerator random, long number, Predicate<Needs> isAllowed) {
+    KeyQuestions(RandomGenerator random, long number, Predicate<Needs> isAllowed, UserWatches watches) {
+        this.watches = watches;
         this.random = random;
         this.number = number;
         this.isAllowed = isAllowed;
@@ -103,7 +97,7 @@ final class KeyQuestions {
                 Question.of(KVGrpc.getDeleteRangeMethod(), alone("DeleteRange", this::delete))
                         .linearizable(true);
             case 8, 9, 10, 11, 12 -> transaction(0);
-            case 13 -> watch();
+            case 13, 15 -> watch();
             case 14 -> rare();
             default -> aboutLease().withLease(number, leased);
         };
@@ -293,40 +287,12 @@ final class KeyQuestions {
     }
 
     private Question watch() {
-        RangeRequest keys = part("Range", this::range);
+        RangeRequest keys = alone("Range", this::range);
         var create = WatchCreateRequest.newBuilder()
                 .setKey(keys.getKey())
                 .setRangeEnd(keys.getRangeEnd())
+                .setWatchId(number)
                 .build();
-        var request = WatchRequest.newBuilder().setCreateRequest(create).build();
-        return new Question(
-                "Watch", new EtcdMessage(PlainMessage.of(create)), rpc -> watch(rpc, request), false, 0, List.of());
-    }
-
-    private static CompletableFuture<Map<String, Object>> watch(Rpc rpc, WatchRequest request) {
-        var call = rpc.open(WatchGrpc.getWatchMethod(), request);
-        return call.first()
-                // etcd checks the right only when a watch begins.
-                .thenCompose(first ->
-                        rpc.within(rpc.isRaftKv() ? WATCH : Duration.ZERO, call.until(WatchResponse::getCanceled)))
-                .thenApply(hasEnded -> {
-                    List<WatchResponse> responses = call.cancel();
-                    var answer = new TreeMap<String, Object>();
-                    String reason = responses.getLast().getCancelReason();
-                    if (responses.getFirst().getCanceled()) {
-                        throw new NotDoneException(reason);
-                    }
-                    answer.put("created", true);
-                    if (rpc.isRaftKv()) {
-                        answer.put(EtcdStore.REFUSED, Visit.refusalIn(reason));
-                        answer.put(
-                                "seen",
-                                responses.stream()
-                                        .flatMap(response -> response.getEventsList().stream())
-                                        .map(event -> Etcd.value(event.getKv()))
-                                        .toList());
-                    }
-                    return answer;
-                });
+        return watches.begin(create);
     }
 }

@@ -30,13 +30,16 @@ record Question(
     /** A request whose response matters only as far as {@code answer} picks something from it. */
     static <Q extends Message, A> Question of(
             MethodDescriptor<Q, A> method, Q request, Function<A, Map<String, Object>> answer) {
-        return new Question(
+        return of(
                 Objects.requireNonNull(method.getBareMethodName()),
                 new EtcdMessage(PlainMessage.of(request)),
-                rpc -> rpc.ask(method, request).thenApply(answer),
-                false,
-                0,
-                List.of());
+                rpc -> rpc.ask(method, request).thenApply(answer));
+    }
+
+    /** A request that is more than one call. */
+    static Question of(
+            String function, EtcdMessage request, Function<Rpc, CompletableFuture<Map<String, Object>>> send) {
+        return new Question(function, request, send, false, 0, List.of());
     }
 
     /** A request whose response does not matter. */

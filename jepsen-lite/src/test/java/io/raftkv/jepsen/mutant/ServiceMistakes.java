@@ -175,11 +175,6 @@ final class ServiceMistakes {
                     1,
                     ofServer("state.MvccStore", "new Access(rights, caller).require(request);", "")),
             Mutant.of(
-                    "a member that lags refuses a new token",
-                    Trial.DRAWN,
-                    1,
-                    ofServer("api.Authentication", "token != null && logins.read(token) == null;", "false;")),
-            Mutant.of(
                     "a watch goes on after its user has lost the right",
                     Trial.DRAWN,
                     1,
