@@ -37,6 +37,9 @@ final class AccountQuestions {
     /** The users other than root. One name is a prefix of the other, and so it is with the roles. */
     static final List<String> USERS = List.of("ann", "anna");
 
+    /** A user who can never log in, not even after a change of the password. */
+    static final String WITHOUT_PASSWORD = "bob";
+
     private static final List<String> ROLES = List.of("r", "r1", "s");
 
     /** The keys of permissions. Some are adjacent, some overlap, and the last is empty and therefore invalid. */
@@ -74,6 +77,16 @@ final class AccountQuestions {
                 addUser(user, "first"), addRole(role), grantRole(user, role), grant(random, role), grant(random, role));
     }
 
+    /** Changes that random draws would seldom reach in a short run. */
+    static List<Question> rareChanges() {
+        return List.of(
+                addUser(WITHOUT_PASSWORD, ""),
+                changePassword(WITHOUT_PASSWORD, ROOT_PASSWORD),
+                changePassword(USERS.getFirst(), "second"),
+                deleteRole(ROOT),
+                deleteRole(ROLES.getLast()));
+    }
+
     /**
      * A change, mostly one that succeeds.
      *
@@ -84,7 +97,7 @@ final class AccountQuestions {
         String role = anyOf(random, ROLES);
         if (random.nextInt(5) > 0) {
             if (!expected.users().containsKey(user) && !password.isEmpty()) {
-                return addUser(user, random.nextInt(8) == 0 ? "" : password);
+                return addUser(user, password);
             }
             if (!expected.roles().containsKey(role)) {
                 return addRole(role);

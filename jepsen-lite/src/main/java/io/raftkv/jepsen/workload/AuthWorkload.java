@@ -42,6 +42,7 @@ final class AuthWorkload implements Workload {
      */
     private final Deque<Question> agenda = new ArrayDeque<>();
 
+    private final Deque<Question> rareChanges = new ArrayDeque<>(AccountQuestions.rareChanges());
     private final Map<String, Login> current = new HashMap<>();
     private final Map<String, Login> former = new HashMap<>();
     private final Map<String, String> formerPasswords = new HashMap<>();
@@ -85,8 +86,9 @@ final class AuthWorkload implements Workload {
             return lead(login(name, password), Login.NOBODY);
         }
         if (spareHashes > 0 && random.nextInt(4 * OPERATIONS_PER_HASH) == 0) {
-            var guesses = List.of(formerPasswords.getOrDefault(name, ROOT_PASSWORD), "", String.valueOf(password));
-            return lead(login(name, anyOf(random, guesses)), Login.NOBODY);
+            var guesses = List.of(formerPasswords.getOrDefault(name, ""), ROOT_PASSWORD, String.valueOf(password));
+            String guesser = random.nextInt(3) == 0 ? AccountQuestions.WITHOUT_PASSWORD : name;
+            return lead(login(guesser, anyOf(random, guesses)), Login.NOBODY);
         }
         if (random.nextInt(7) == 0) {
             // After a new password, or after disabling, all users must be able to log in again.
@@ -102,6 +104,8 @@ final class AuthWorkload implements Workload {
     private void plan(RandomGenerator random, boolean mayHash) {
         if (!isEnabled && random.nextInt(3) > 0) {
             agenda.addAll(AccountQuestions.enabling());
+        } else if (!rareChanges.isEmpty() && random.nextInt(4) == 0) {
+            agenda.add(rareChanges.removeFirst());
         } else {
             agenda.add(AccountQuestions.change(random, expected, mayHash ? "p" + operations : ""));
         }
