@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,10 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     private static final Duration RACE = Duration.ofSeconds(3);
 
     /** The first workload asks the most questions, and the tester's own gRPC is still slow then. */
-    private static final Duration FIRST_RACE = Duration.ofSeconds(8);
+    private static final Duration FIRST_RACE = Duration.ofSeconds(9);
+
+    private static final Duration BEFORE_CROWD = Duration.ofSeconds(5);
+    private static final Duration SHORTEST_CROWD = Duration.ofSeconds(3);
 
     /** Copies the lists. */
     public ProcessDraw {
@@ -105,9 +109,24 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
      * @param turn selects the workload, from 0
      */
     TestSpec race(int turn, long seed) {
-        Duration time = turn == 0 ? FIRST_RACE : RACE;
         String workload = workloads.get(turn % workloads.size());
-        return new TestSpec(workload, "none", 1, clients(workload, RACING_CLIENTS), FULL_SPEED, time, seed);
+        var race = new TestSpec(workload, "none", 1, clients(workload, RACING_CLIENTS), FULL_SPEED, RACE, seed);
+        if (turn % workloads.size() > 0) {
+            return race;
+        }
+        // Clients that wait for each answer rarely meet in a short critical section, but a crowd does.
+        return LongStream.iterate(seed, next -> next + 1)
+                .mapToObj(race.nemesis("overload").time(FIRST_RACE)::seed)
+                .filter(ProcessDraw::endsWithACrowd)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean endsWithACrowd(TestSpec test) {
+        var steps = test.schedule().steps();
+        return steps.size() > 1
+                && steps.get(0).at().compareTo(BEFORE_CROWD) >= 0
+                && steps.get(1).at().minus(steps.get(0).at()).compareTo(SHORTEST_CROWD) >= 0;
     }
 
     private static int clients(String workload, int wanted) {

@@ -21,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,9 @@ final class ServiceFaults {
 
     /** A key that never exists, so the workload cannot see any change. */
     private static final ByteString KEY = ByteString.copyFromUtf8("crowd");
+
+    private static final ByteString NO_END = ByteString.copyFromUtf8("\0");
+    private static final int READS_PER_WRITE = 3;
 
     private final RealServers servers;
     private final Network network;
@@ -170,11 +174,25 @@ final class ServiceFaults {
         var store = KVGrpc.newFutureStub(crowdChannels.get(random.nextInt(crowdChannels.size())))
                 .withDeadlineAfter(SECONDS_TO_ANSWER, TimeUnit.SECONDS);
         for (int i = 0; i < requests; i++) {
-            var unused = random.nextBoolean()
-                    ? store.range(RangeRequest.newBuilder().setKey(KEY).build())
+            var unused = random.nextInt(READS_PER_WRITE + 1) > 0
+                    ? store.range(anyRead(random))
                     : store.deleteRange(
                             DeleteRangeRequest.newBuilder().setKey(KEY).build());
         }
+    }
+
+    /** Reads of different kinds, so that the threads of a server meet in all that their reads share. */
+    private static RangeRequest anyRead(RandomGenerator random) {
+        var read = RangeRequest.newBuilder().setSerializable(random.nextBoolean());
+        if (random.nextInt(4) == 0) {
+            return read.setKey(KEY).build();
+        }
+        return read.setKey(ByteString.copyFrom(new byte[] {(byte) random.nextInt('z')}))
+                .setRangeEnd(NO_END)
+                .setLimit(1)
+                .setKeysOnly(true)
+                .setCountOnly(random.nextBoolean())
+                .build();
     }
 
     private ManagedChannel channel(long id) {

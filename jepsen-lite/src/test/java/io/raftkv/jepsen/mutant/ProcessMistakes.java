@@ -10,9 +10,11 @@ final class ProcessMistakes {
     static final List<Mutant> ALL = List.of(
             // Reads of intervals fail while other clients read intervals, too.
             Mutant.of(
-                    "the table of counted keys is searched without its lock",
+                    "the table of counted keys has no lock",
                     Trial.DRAWN,
                     1,
+                    ofServer("mvcc.PageCounts", "synchronized void remember(", "void remember("),
+                    ofServer("mvcc.PageCounts", "synchronized void rememberRest(", "void rememberRest("),
                     ofServer("mvcc.PageCounts", "synchronized @Nullable Known nearest(", "@Nullable Known nearest("),
                     ofServer(
                             "mvcc.PageCounts",
