@@ -3,6 +3,7 @@ package io.raftkv.jepsen.sim;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.FaultInjector;
@@ -174,8 +175,16 @@ final class Recovery {
             case 1 -> new Fault.Pause(target);
             case 2 -> new Fault.Partition(PartitionKind.PARTITION_ONE, first);
             case 3 -> new Fault.Partition(PartitionKind.ONE_WAY_MUTE, first);
-            default -> new Fault.Partition(PartitionKind.ONE_WAY_DEAF, first);
+            default ->
+                new Fault.Partition(usesPreVote() ? PartitionKind.ONE_WAY_DEAF : PartitionKind.PARTITION_ONE, first);
         };
+    }
+
+    /** Without pre-vote, a server that hears nothing can win the votes of the others for ever, and never lead (D 9.6). */
+    private boolean usesPreVote() {
+        return cluster().ids().stream()
+                .filter(cluster()::isRunning)
+                .allMatch(id -> cluster().node(id).raft().config().elections() == RaftConfig.Elections.WITH_PRE_VOTE);
     }
 
     private Verdict.@Nullable Invalid serviceOf(
