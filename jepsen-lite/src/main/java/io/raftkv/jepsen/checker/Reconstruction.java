@@ -30,6 +30,9 @@ final class Reconstruction {
 
     private static final int MOST_POSSIBLE = 20_000;
 
+    /** With more possible stores, the last revisions are not rebuilt if no answer shows their keys. */
+    private static final int MOST_UNSEEN = 20;
+
     /** How many requests are tried in all, which takes a few seconds. */
     private static final long MOST_ATTEMPTS = 500_000;
 
@@ -104,6 +107,7 @@ final class Reconstruction {
 
     private @Nullable Contradiction rebuild() {
         var possible = List.of(PossibleStore.FIRST);
+        long lastWithKeys = revisions.lastWithKeys();
         // Answers may show that there were later revisions than those that they name.
         for (long revision = 1;
                 revision <= revisions.last() || possible.stream().noneMatch(unnumbered::allFit);
@@ -114,6 +118,11 @@ final class Reconstruction {
                 return attempts.contradiction(possible.getFirst());
             }
             possible = List.copyOf(attempts.possible.values());
+            if (possible.size() > MOST_UNSEEN
+                    && revision >= lastWithKeys
+                    && possible.stream().anyMatch(unnumbered::allFit)) {
+                break;
+            }
             if (possible.size() > MOST_POSSIBLE || tried > MOST_ATTEMPTS) {
                 gaveUp = possible.size() + " stores are possible at revision " + revision
                         + ", because many writes had no answer and nobody read what they did";
@@ -175,7 +184,7 @@ final class Reconstruction {
                 return before.used();
             }
             var used = (BitSet) before.used().clone();
-            used.set(revisions.unplaced.indexOf(maker));
+            used.set(revisions.placeOf(maker));
             return used;
         }
 

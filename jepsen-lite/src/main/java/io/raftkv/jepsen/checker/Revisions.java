@@ -2,11 +2,13 @@ package io.raftkv.jepsen.checker;
 
 import io.raftkv.jepsen.model.EtcdStore;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of a history, arranged by the revisions that their answers name. */
@@ -102,6 +104,21 @@ final class Revisions {
     /** The latest revision that an answer names. */
     long last() {
         return firstShown.isEmpty() ? 0 : firstShown.lastKey();
+    }
+
+    /** The latest revision whose keys an answer may show. Later ones appear only in headers. */
+    long lastWithKeys() {
+        return Stream.of(
+                        executed.keySet().stream(),
+                        lookedBack.keySet().stream(),
+                        watches.stream().map(EtcdCall::revision))
+                .flatMap(some -> some)
+                .reduce(0L, Math::max);
+    }
+
+    /** The index of a write in {@link #unplaced}. */
+    int placeOf(EtcdCall write) {
+        return Collections.binarySearch(unplaced, write, Comparator.comparingLong(EtcdCall::begin));
     }
 
     /** The requests that saw or made a revision. */
