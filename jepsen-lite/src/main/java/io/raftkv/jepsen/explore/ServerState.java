@@ -153,6 +153,9 @@ final class ServerState {
     }
 
     private boolean shouldIgnore(Message message) {
+        if (!isRunning()) {
+            return false; // it has no core to ask until it has restarted
+        }
         if (isSlow || message.term() > term()) {
             return false; // a crash may take back what was not forced
         }

@@ -128,6 +128,15 @@ class StateSpaceTest {
                 .isEmpty();
     }
 
+    /** Its old core would act on the message, and the search would take the result for a state of a real server. */
+    @Test
+    void crashedServerIsNotAskedWhetherItIgnoresAMessage() {
+        var bounds = new Bounds(2, 2, 0, 0, 1, 0).withSnapshots(1);
+
+        assertThat(new StateSpace(bounds).search(progress -> progress.steps() < 7))
+                .isEmpty();
+    }
+
     @Test
     void membersInAnEntryAreRenamedLikeAllOtherIds() {
         var renamings = new Renamings(3);
