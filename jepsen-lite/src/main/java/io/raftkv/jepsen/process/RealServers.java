@@ -120,9 +120,6 @@ final class RealServers implements Cluster, AutoCloseable {
 
     /** Starts all servers that form the cluster. */
     void startFounders() {
-        if (!areOurs()) {
-            return;
-        }
         founders.forEach(place -> start(place, initialFlags(founders, "new")));
     }
 
