@@ -5,6 +5,10 @@ import static io.raftkv.raft.mistake.Replacement.ofCore;
 import io.raftkv.raft.mistake.Mistakes;
 import io.raftkv.raft.mistake.Replacement;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The planted mistakes, each with the test that finds it. Those of the algorithm are listed in {@link Mistakes}, which others use,
@@ -278,6 +282,17 @@ final class Mutants {
                     0));
 
     private Mutants() {}
+
+    /** These mistakes and those of the other lists. */
+    static SortedMap<String, List<Mutant>> byGroup() {
+        return new TreeMap<>(Map.of(
+                "api", ApiMistakes.ALL,
+                "consensus", ConsensusMistakes.ALL,
+                "known", Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList(),
+                "process", ProcessMistakes.ALL,
+                "service", ServiceMistakes.ALL,
+                "store", StoreMistakes.ALL));
+    }
 
     static Replacement ofServer(String type, String oldText, String newText) {
         return new Replacement("kv-server", "io.raftkv.server." + type, oldText, newText);

@@ -44,7 +44,7 @@ class SearchForMistakesTest {
 
     private static final Duration LONGEST = Duration.ofSeconds(Long.getLong("raftkv.jepsen.search-seconds", 0));
 
-    /** Only mistakes whose names contain a match are searched for. */
+    /** Only mistakes with a match in {@code group: name} are searched for; {@code ^api:} selects a group. */
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("raftkv.jepsen.mistakes", ""));
 
     /** The real runs are planned as in a search of the default length, whenever this test gives up. */
@@ -53,15 +53,10 @@ class SearchForMistakesTest {
     private static final MutatedBuild CORRECT = new MutatedBuild(List.of());
 
     static Stream<Mutant> mistakes() {
-        return Stream.of(
-                        Mutants.FOUND,
-                        Mutants.NOT_FOUND,
-                        ConsensusMistakes.ALL,
-                        StoreMistakes.ALL,
-                        ProcessMistakes.ALL,
-                        ServiceMistakes.ALL)
-                .flatMap(List::stream)
-                .filter(mutant -> SELECTED.matcher(mutant.name()).find())
+        return Mutants.byGroup().entrySet().stream()
+                .flatMap(group -> group.getValue().stream()
+                        .filter(mutant -> SELECTED.matcher(group.getKey() + ": " + mutant.name())
+                                .find()))
                 .map(mutant -> mutant.in(List.of())); // the search draws such settings itself
     }
 
