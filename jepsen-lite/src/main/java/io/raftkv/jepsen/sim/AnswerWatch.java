@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * must not wait for long while the server is {@linkplain Calm calm}, and must end at some time, if only with an error.
  *
  * <p>Only the oldest operation of a server is judged, because later ones may wait for it. A write from before the calm is
- * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again.
+ * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again, or its
+ * entry may have arrived within a snapshot.
  */
 final class AnswerWatch {
 

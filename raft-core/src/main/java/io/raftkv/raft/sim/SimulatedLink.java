@@ -120,10 +120,16 @@ final class SimulatedLink {
         });
     }
 
-    /** Even good conditions reorder messages, which TCP does not. A leader drops proposals that were overtaken. */
+    /**
+     * Notes what can leave a proposal without its result. Even good conditions reorder messages, which TCP does not, and a
+     * leader drops proposals that were overtaken. A follower does not apply the entries that a snapshot contains.
+     */
     private void noteHarm(Parcel parcel, long arrival) {
         if (!conditions.equals(LinkConditions.GOOD)) {
             badUntil = Math.max(badUntil, arrival);
+        }
+        if (parcel instanceof Parcel.OfSnapshot) {
+            badUntil = Math.max(badUntil, arrival + NANOS_PER_SECOND);
         }
         if (parcel instanceof Parcel.OfMessage(ForwardedProposals proposals)) {
             if (arrival < proposalsUntil) {

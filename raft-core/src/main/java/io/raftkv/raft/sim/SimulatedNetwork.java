@@ -126,8 +126,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Whether a link is neither cut nor interrupted, has good conditions, carries no message from worse times, and has not
-     * reordered forwarded proposals within the last second.
+     * Whether a link is neither cut nor interrupted, has good conditions, carries no message from worse times, and has neither
+     * reordered forwarded proposals nor carried a snapshot within the last second.
      */
     public boolean isGood(Link link) {
         return at(link).isGood();
