@@ -7,6 +7,7 @@ import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.model.EtcdStore.Pair;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,7 @@ public final class ElectionChecker implements Checker {
     @Override
     public Verdict check(History history) throws UnsuitableEventException {
         int judged = 0;
+        var campaignValues = new HashMap<String, String>();
         for (Answered answered : Answered.in(history)) {
             Operation operation = answered.operation();
             var arguments = new Arguments(operation);
@@ -51,8 +53,8 @@ public final class ElectionChecker implements Checker {
                     answered.key(), new EtcdMessage(arguments.map()), new EtcdMessage(arguments.answeredMap()));
             try {
                 switch (arguments.function()) {
-                    case "campaign" -> call.campaign();
-                    case "proclaim" -> call.proclaim();
+                    case "campaign" -> call.campaign(campaignValues);
+                    case "proclaim" -> call.proclaim(campaignValues);
                     case "resign", "revoke" -> call.leave();
                     case "leader" -> call.leader();
                     case "observe" -> call.observe();
@@ -87,7 +89,8 @@ public final class ElectionChecker implements Checker {
     /** The rules for one operation. */
     private record Judgement(String name, EtcdMessage request, EtcdMessage answer) {
 
-        void campaign() throws WrongAnswerException {
+        /** Notes the value of the winner's key in {@code campaignValues}. */
+        void campaign(Map<String, String> campaignValues) throws WrongAnswerException {
             if (answer.isSet("gaveUp")) {
                 require(
                         answer.number("leasedAt") == 0,
@@ -98,6 +101,7 @@ public final class ElectionChecker implements Checker {
             long lease = leader.number("lease");
             long rev = leader.number("rev");
             String key = name + "/" + Long.toHexString(lease);
+            campaignValues.put(key, request.text("value"));
             require(
                     leader.text("name").equals(name)
                             && leader.text("key").equals(key)
@@ -120,7 +124,7 @@ public final class ElectionChecker implements Checker {
                     "the key of the winner does not have the place, value and lease of its campaign");
         }
 
-        void proclaim() throws WrongAnswerException {
+        void proclaim(Map<String, String> campaignValues) throws WrongAnswerException {
             EtcdMessage leader = request.message("leader");
             if (answer.text("refused").isEmpty()) {
                 require(revision() > since(), "a proclamation answers a revision that existed before");
@@ -135,9 +139,12 @@ public final class ElectionChecker implements Checker {
                         "the leader's key does not have the value, lease and revision of its proclamation");
             } else {
                 forbid(now(), isPlaceOf(leader), "a leader was told that it does not lead");
+                // If a leader campaigns again, etcd writes the new value after the revision that it answers.
                 forbid(
                         now(),
-                        pair -> pair.key().equals(leader.text("key")) && pair.modRevision() > since(),
+                        pair -> pair.key().equals(leader.text("key"))
+                                && pair.modRevision() > since()
+                                && !pair.value().equals(campaignValues.get(pair.key())),
                         "a refused proclamation has written the key");
             }
             requireKept(pair -> true);

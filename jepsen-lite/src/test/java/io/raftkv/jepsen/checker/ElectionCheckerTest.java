@@ -63,6 +63,18 @@ class ElectionCheckerTest {
     }
 
     @Test
+    void refusedProclamationIsNotBlamedForALateWriteOfTheCampaign() throws UnsuitableEventException {
+        var former = Map.of("name", "e", "key", "e/2", "rev", 2L, "lease", 2L);
+        done("campaign", Map.of("since", 4L, "value", "same"), Map.of("revision", 5L, "leader", SECOND_LEADS));
+        done("proclaim", Map.of("since", 5L, "leader", former, "value", "new"), refusedWithValue("same"));
+        done("proclaim", Map.of("since", 5L, "leader", former, "value", "same"), refusedWithValue("same"));
+        assertThat(check()).isInstanceOf(Verdict.Valid.class);
+
+        done("proclaim", Map.of("since", 5L, "leader", former, "value", "new"), refusedWithValue("new"));
+        assertViolation("a refused proclamation has written");
+    }
+
+    @Test
     void clientThatStillWaitsAfterTheFaultsIsAViolation() throws UnsuitableEventException {
         recorder.done(1, HandoverChecker.SETTLE, null, Map.of("seconds", 15L, "waiting", List.of("a client waits")));
 
@@ -71,6 +83,12 @@ class ElectionCheckerTest {
 
     private static Map<String, Object> won(Map<String, Object> afterwards) {
         return Map.of("revision", 4L, "leader", SECOND_LEADS, "now", 6L, "lines", Map.of("4", BOTH, "6", afterwards));
+    }
+
+    private static Map<String, Object> refusedWithValue(String value) {
+        var key = Map.of("key", "e/2", "lease", 2L, "createRevision", 4L, "modRevision", 6L, "value", value);
+        var lines = Map.of("6", Map.of("kvs", List.of(key)));
+        return Map.of("refused", ElectionChecker.NOT_LEADER, "now", 6L, "lines", lines);
     }
 
     private static Map<String, Object> pair(long lease, long created) {
