@@ -45,17 +45,19 @@ record QuotaCheckup(Store store, long member, String key, RandomGenerator random
                     written + " bytes were written, although the quota left room for " + ROOM_BYTES);
         }
         return write().handle((done, failure) -> {
-                    if (failure == null) {
-                        return fill(written + VALUE_BYTES);
-                    }
                     // If the first write is refused, an earlier alarm may still be active.
-                    String reason = RaftNode.causeOf(failure).getMessage();
-                    return written > 0 && KvError.NO_SPACE.text().equals(reason)
-                            ? CompletableFuture.completedFuture(reason)
-                            : CompletableFuture.failedFuture(
-                                    new IllegalStateException("put below the quota: " + reason, failure));
+                    if (failure != null
+                            && (written == 0 || !KvError.NO_SPACE.text().equals(reasonOf(failure)))) {
+                        throw new IllegalStateException("put below the quota: " + reasonOf(failure), failure);
+                    }
+                    return failure == null;
                 })
-                .thenCompose(next -> next);
+                .thenCompose(
+                        isWritten -> isWritten ? fill(written + VALUE_BYTES) : CompletableFuture.completedFuture(null));
+    }
+
+    private static String reasonOf(Throwable failure) {
+        return String.valueOf(RaftNode.causeOf(failure).getMessage());
     }
 
     private CompletableFuture<?> write() {
