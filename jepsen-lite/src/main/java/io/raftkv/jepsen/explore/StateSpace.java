@@ -54,7 +54,7 @@ public final class StateSpace {
     private final ServerStates states;
     private final Histories histories;
     private final Choices choices;
-    private final Finding finding;
+    private final FirstFailure firstFailure;
     private final VisitedStates visited = new VisitedStates();
     private final VisitedStates fairRuns = new VisitedStates();
     private List<ClusterState> next = new ArrayList<>();
@@ -77,14 +77,14 @@ public final class StateSpace {
         this.messages = new Messages(renamings, fingerprints);
         this.states = new ServerStates(bounds, elections, renamings, fingerprints, messages);
         this.histories = new Histories(fingerprints);
-        this.finding = new Finding(bounds, elections, renamings);
+        this.firstFailure = new FirstFailure(bounds, elections, renamings);
         this.choices = new Choices(bounds, renamings);
     }
 
     /** A search with other bounds that shares what {@code outer} has learned about the core. */
     private StateSpace(StateSpace outer, Bounds bounds) {
         this.bounds = bounds;
-        this.finding = outer.finding;
+        this.firstFailure = outer.firstFailure;
         this.renamings = outer.renamings;
         this.messages = outer.messages;
         this.states = outer.states;
@@ -122,8 +122,8 @@ public final class StateSpace {
             var servers = renamings.ids().stream().map(states::start).toArray(ServerState[]::new);
             first = new ClusterState(servers, noMessages(), histories.of(new Guarantees(states.founders())), 0, null);
         } catch (RuntimeException failure) {
-            finding.failedToStart(failure);
-            return finding.violation();
+            firstFailure.failedToStart(failure);
+            return firstFailure.violation();
         }
         if (bounds.beginsWithLeader()) {
             open(first);
@@ -131,19 +131,19 @@ public final class StateSpace {
             visit(first);
         }
         boolean isWanted = true;
-        for (steps = 1; isWanted && !finding.exists() && !next.isEmpty(); steps++) {
+        for (steps = 1; isWanted && !firstFailure.exists() && !next.isEmpty(); steps++) {
             var current = next;
             next = new ArrayList<>();
             for (ClusterState state : current) {
                 expand(state);
-                if (finding.exists() || System.nanoTime() - start > within.toNanos()) {
-                    return finding.violation();
+                if (firstFailure.exists() || System.nanoTime() - start > within.toNanos()) {
+                    return firstFailure.violation();
                 }
             }
             var elapsed = Duration.ofNanos(System.nanoTime() - start);
             isWanted = goesOn.test(new Progress(visited.size(), steps, elapsed, next.isEmpty()));
         }
-        return finding.violation();
+        return firstFailure.violation();
     }
 
     private Network noMessages() {
@@ -162,10 +162,10 @@ public final class StateSpace {
         try {
             Opening.play(bounds, renamings, cluster);
         } catch (RuntimeException | AssertionError | StackOverflowError failure) {
-            finding.failed(first.way(cluster.way()), failure);
+            firstFailure.failed(first.way(cluster.way()), failure);
             return;
         }
-        finding.openedWith(cluster.way());
+        firstFailure.openedWith(cluster.way());
         var servers = cluster.servers().stream()
                 .map(lone -> states.after(lone.server().id(), cluster.way()))
                 .toArray(ServerState[]::new);
@@ -180,7 +180,7 @@ public final class StateSpace {
                 return;
             }
         }
-        for (int position = 0; position < state.servers().length && !finding.exists(); position++) {
+        for (int position = 0; position < state.servers().length && !firstFailure.exists(); position++) {
             var server = state.servers()[position];
             for (int message : state.network().to(position)) {
                 var transition = states.afterMessage(server, message);
@@ -280,7 +280,7 @@ public final class StateSpace {
     /** The state after a transition of one server; null if a guarantee is broken. */
     private @Nullable ClusterState after(ClusterState state, int position, Transition transition, Step step, long use) {
         if (transition.failure() != null) {
-            finding.failed(step.way(), Finding.OWN_CHECK, transition.failure());
+            firstFailure.failed(step.way(), FirstFailure.OWN_CHECK, transition.failure());
             return null;
         }
         var servers = state.servers().clone();
@@ -293,11 +293,11 @@ public final class StateSpace {
                     state.used() + use,
                     step);
         } catch (GuaranteeBroken broken) {
-            finding.failed(step.way(), broken);
+            firstFailure.failed(step.way(), broken);
         } catch (IndexOutOfBoundsException unknown) {
-            finding.failed(
+            firstFailure.failed(
                     step.way(),
-                    Finding.OWN_CHECK,
+                    FirstFailure.OWN_CHECK,
                     "it commits an entry that it has not written, or serves an unknown read");
         }
         return null;
@@ -321,7 +321,7 @@ public final class StateSpace {
     }
 
     private void visit(ClusterState state) {
-        if (finding.exists() || !visited.add(state.hash())) {
+        if (firstFailure.exists() || !visited.add(state.hash())) {
             return;
         }
         next.add(state);
@@ -349,14 +349,14 @@ public final class StateSpace {
 
     private void runFairly(ClusterState state) {
         for (Outage outage : Outage.all(state)) {
-            if (finding.exists() || !fairRuns.add(outage.hash(state)) || !outage.leavesMajority(state)) {
+            if (firstFailure.exists() || !fairRuns.add(outage.hash(state)) || !outage.leavesMajority(state)) {
                 continue;
             }
             var cluster = clusterIn(state, state.history().guarantees().copy());
             try {
                 new FairRun(cluster, outage, bounds.transfers() > 0).run();
             } catch (RuntimeException | AssertionError | StackOverflowError failure) {
-                finding.failedAfter(state, outage, cluster.way(), failure);
+                firstFailure.failedAfter(state, outage, cluster.way(), failure);
             }
         }
     }
@@ -370,7 +370,7 @@ public final class StateSpace {
                 new Bounds(bounds.servers(), Math.min(bounds.terms() + 1, Bounds.MAX), 0, 0, slow, 0)
                         .withSpares(bounds.spares()));
         ahead.visit(new ClusterState(state.servers(), noMessages(), state.history(), 0, state.last()));
-        for (int i = 0; i < ahead.next.size() && ahead.next.size() < MAX_STATES_AHEAD && !finding.exists(); i++) {
+        for (int i = 0; i < ahead.next.size() && ahead.next.size() < MAX_STATES_AHEAD && !firstFailure.exists(); i++) {
             ahead.expand(ahead.next.get(i));
         }
     }

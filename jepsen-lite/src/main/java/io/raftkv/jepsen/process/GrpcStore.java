@@ -217,9 +217,7 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
 
     @Override
     public Optional<Rpc> rpc() {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
-        }
+        reconnectIfFailed();
         return Optional.of(new Rpc(
                 channel,
                 time -> CompletableFuture.runAsync(
@@ -233,9 +231,7 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
     }
 
     private <Q, A> CompletableFuture<A> call(Channel calls, MethodDescriptor<Q, A> method, Q request) {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
-        }
+        reconnectIfFailed();
         var departure = new Departure();
         ListenableFuture<A> answer = ClientCalls.futureUnaryCall(calls.newCall(method, options(departure)), request);
         var result = new CompletableFuture<A>();
@@ -254,6 +250,12 @@ record GrpcStore(ManagedChannel channel, long timeoutNanos, Program program) imp
                 },
                 MoreExecutors.directExecutor());
         return result;
+    }
+
+    private void reconnectIfFailed() {
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
     }
 
     private CallOptions options(Departure departure) {

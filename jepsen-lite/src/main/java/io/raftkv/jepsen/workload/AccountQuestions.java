@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.workload;
 
 import static io.raftkv.jepsen.model.Accounts.ROOT;
+import static io.raftkv.jepsen.workload.Chance.anyOf;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -240,9 +241,5 @@ final class AccountQuestions {
 
     private static <Q extends Message, A extends Message> Question of(MethodDescriptor<Q, A> method, Q request) {
         return Question.of(method, request, PlainMessage::of).linearizable(true);
-    }
-
-    static <T> T anyOf(RandomGenerator random, List<T> values) {
-        return values.get(random.nextInt(values.size()));
     }
 }

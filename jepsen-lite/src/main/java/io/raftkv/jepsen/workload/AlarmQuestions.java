@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.workload;
 
+import static io.raftkv.jepsen.workload.Chance.anyOf;
+
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
@@ -62,7 +64,7 @@ final class AlarmQuestions {
 
     private static Attempt list(RandomGenerator random) {
         var kinds = List.of(AlarmType.NONE, AlarmType.NONE, AlarmType.NOSPACE, AlarmType.CORRUPT);
-        return request(AlarmAction.GET, 0, StoreAttempts.anyOf(kinds, random));
+        return request(AlarmAction.GET, 0, anyOf(random, kinds));
     }
 
     private static Attempt request(AlarmAction action, long member, AlarmType kind) {

@@ -2,7 +2,7 @@ package io.raftkv.jepsen.workload;
 
 import static io.raftkv.jepsen.model.Accounts.ROOT;
 import static io.raftkv.jepsen.workload.AccountQuestions.ROOT_PASSWORD;
-import static io.raftkv.jepsen.workload.AccountQuestions.anyOf;
+import static io.raftkv.jepsen.workload.Chance.anyOf;
 
 import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
 import io.raftkv.client.proto.etcdserverpb.AuthenticateRequest;
@@ -125,7 +125,7 @@ final class AuthWorkload implements Workload {
         Login login = anyLogin(random);
         Question question = random.nextInt(12) == 0
                 ? AccountQuestions.read(random)
-                : new KeyQuestions(random, operations, needs -> needs.mustBeAllowed(expected, login.user()), watches)
+                : new AccessQuestions(random, operations, needs -> needs.mustBeAllowed(expected, login.user()), watches)
                         .draw();
         boolean catchesUp = !question.isLinearizable() || random.nextInt(4) == 0;
         return new Visit(question, login, root(), operations, catchesUp).attempt(() -> {});

@@ -10,7 +10,6 @@ import io.raftkv.client.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
@@ -77,11 +76,6 @@ public final class Call<A> {
         return status.isOk() || Verdict.of(status, departure) == Verdict.UNKNOWN
                 ? new UnknownOutcomeException(status.getCode() + ": " + status.getDescription())
                 : new NotDoneException((departure.isPossible() ? "" : "not sent: ") + status.getDescription());
-    }
-
-    /** The exception of a failed request, without the wrapper that futures add. */
-    static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** The first response. Fails if the call ends without one. */

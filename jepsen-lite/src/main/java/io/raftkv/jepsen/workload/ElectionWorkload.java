@@ -1,8 +1,7 @@
 package io.raftkv.jepsen.workload;
 
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
-import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
-import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.v3electionpb.CampaignResponse;
@@ -16,6 +15,7 @@ import io.raftkv.jepsen.checker.ElectionChecker;
 import io.raftkv.jepsen.checker.HandoverChecker;
 import io.raftkv.jepsen.model.EtcdMessage;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.raft.node.RaftNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -177,12 +177,11 @@ final class ElectionWorkload implements Workload {
     }
 
     private Attempt revoke(LeaderKey key) {
-        var request = LeaseRevokeRequest.newBuilder().setID(key.getLease()).build();
         return asLeader(
                 "revoke",
                 key,
                 Map.of(),
-                rpc -> rpc.ask(LeaseGrpc.getLeaseRevokeMethod(), request).thenApply(revoked -> revoked.getHeader()));
+                rpc -> Handovers.revoke(rpc, key.getLease()).thenApply(LeaseRevokeResponse::getHeader));
     }
 
     private Attempt asLeader(
@@ -210,7 +209,7 @@ final class ElectionWorkload implements Workload {
                 evidence.revisions.add(put.getHeader().getRevision());
                 return evidence.with("leasedAt", put.getHeader().getRevision());
             }
-            if (Call.causeOf(failure) instanceof UnknownOutcomeException unknown) {
+            if (RaftNode.causeOf(failure) instanceof UnknownOutcomeException unknown) {
                 throw unknown;
             }
             return evidence.with("hasNoLease", true);
@@ -229,7 +228,7 @@ final class ElectionWorkload implements Workload {
     }
 
     private static CompletableFuture<Evidence> refusal(Throwable failure, String expected) {
-        return expected.equals(Call.causeOf(failure).getMessage())
+        return expected.equals(RaftNode.causeOf(failure).getMessage())
                 ? CompletableFuture.completedFuture(new Evidence().with("refused", expected))
                 : CompletableFuture.failedFuture(failure);
     }

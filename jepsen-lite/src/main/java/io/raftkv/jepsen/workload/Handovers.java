@@ -6,8 +6,10 @@ import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
 import io.raftkv.jepsen.checker.HandoverChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.raft.node.RaftNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +81,7 @@ final class Handovers<A> {
                 .thenApply(LeaseGrantResponse::getID);
     }
 
-    static CompletableFuture<?> revoke(Rpc rpc, long lease) {
+    static CompletableFuture<LeaseRevokeResponse> revoke(Rpc rpc, long lease) {
         return rpc.ask(
                 LeaseGrpc.getLeaseRevokeMethod(),
                 LeaseRevokeRequest.newBuilder().setID(lease).build());
@@ -127,7 +129,7 @@ final class Handovers<A> {
         CompletableFuture<?> released = isRevoked ? revoke(rpc, pair.holder) : line.leave(rpc, pair.turn);
         var outcome = waiter.handle((turn, failure) -> failure == null
                 ? HandoverChecker.DONE
-                : String.valueOf(Call.causeOf(failure).getMessage()));
+                : String.valueOf(RaftNode.causeOf(failure).getMessage()));
         String debt = "a client waits for " + pair.name.toStringUtf8() + ", which is free";
         return released.thenCompose(done -> expect(rpc, debt, outcome, pair, () -> outcome.getNow("")));
     }

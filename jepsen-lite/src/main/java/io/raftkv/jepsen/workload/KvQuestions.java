@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.workload;
 
+import static io.raftkv.jepsen.workload.Chance.anyOf;
 import static io.raftkv.jepsen.workload.PlainMessage.bytes;
-import static io.raftkv.jepsen.workload.StoreAttempts.anyOf;
 
 import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.Compare.CompareResult;
@@ -95,9 +95,9 @@ final class KvQuestions {
     }
 
     static Interval interval(RandomGenerator random) {
-        String key = anyOf(KEYS, random);
+        String key = anyOf(random, KEYS);
         return switch (random.nextInt(6)) {
-            case 0 -> new Interval(key, anyOf(KEYS, random)); // may be empty
+            case 0 -> new Interval(key, anyOf(random, KEYS)); // may be empty
             case 1 -> Interval.prefix(key);
             case 2 -> new Interval(key, ALL);
             case 3 -> new Interval(ALL, ALL);
@@ -122,8 +122,8 @@ final class KvQuestions {
         if (random.nextInt(3) == 0) {
             // Without an order but with a limit, an etcd sorts only some of the keys.
             boolean hasOrder = range.getLimit() > 0 || random.nextInt(4) > 0;
-            range.setSortTarget(anyOf(SORT_TARGETS, random))
-                    .setSortOrder(hasOrder ? anyOf(SORT_ORDERS, random) : SortOrder.NONE);
+            range.setSortTarget(anyOf(random, SORT_TARGETS))
+                    .setSortOrder(hasOrder ? anyOf(random, SORT_ORDERS) : SortOrder.NONE);
         }
         while (random.nextInt(4) == 0) {
             long revision = recent(random);
@@ -138,7 +138,7 @@ final class KvQuestions {
     }
 
     PutRequest put(RandomGenerator random) {
-        return put(random, random.nextInt(100) == 0 ? "b" + PADDING : anyOf(KEYS, random));
+        return put(random, random.nextInt(100) == 0 ? "b" + PADDING : anyOf(random, KEYS));
     }
 
     private PutRequest put(RandomGenerator random, String key) {
@@ -160,14 +160,14 @@ final class KvQuestions {
     private String value(RandomGenerator random) {
         int choice = random.nextInt(40);
         if (choice < 4) {
-            return anyOf(ODD_VALUES, random);
+            return anyOf(random, ODD_VALUES);
         }
         return "v" + ++lastValue + (choice == 4 ? PADDING : "");
     }
 
     /** Mostly deletes one key, so that some are left. */
     static DeleteRangeRequest delete(RandomGenerator random) {
-        return delete(random, random.nextInt(4) == 0 ? interval(random) : new Interval(anyOf(KEYS, random), ""));
+        return delete(random, random.nextInt(4) == 0 ? interval(random) : new Interval(anyOf(random, KEYS), ""));
     }
 
     private static DeleteRangeRequest delete(RandomGenerator random, Interval interval) {
@@ -245,7 +245,7 @@ final class KvQuestions {
 
     /** A transaction that every store must refuse, because of one of its operations or two of them together. */
     TxnRequest malformed(RandomGenerator random) {
-        String key = anyOf(KEYS.subList(0, KEYS.size() - 1), random); // an etcd misses overlaps without an end
+        String key = anyOf(random, KEYS.subList(0, KEYS.size() - 1)); // an etcd misses overlaps without an end
         var put = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes("v" + ++lastValue));
         List<RequestOp> operations = new ArrayList<>(
                 switch (random.nextInt(7)) {
@@ -274,19 +274,19 @@ final class KvQuestions {
 
     /** A comparison that is true about as often as not. */
     private Compare compare(RandomGenerator random) {
-        Interval interval = random.nextInt(4) == 0 ? interval(random) : new Interval(anyOf(KEYS, random), "");
+        Interval interval = random.nextInt(4) == 0 ? interval(random) : new Interval(anyOf(random, KEYS), "");
         var known = shown.getOrDefault(interval.from, UNKNOWN);
         var compare = Compare.newBuilder()
                 .setKey(bytes(interval.from))
                 .setRangeEnd(bytes(interval.to))
-                .setResult(anyOf(RESULTS, random));
+                .setResult(anyOf(random, RESULTS));
         switch (random.nextInt(5)) {
             case 0 -> compare.setTarget(CompareTarget.VERSION).setVersion(known.number("version"));
             case 1 -> compare.setTarget(CompareTarget.CREATE).setCreateRevision(known.number("createRevision"));
             case 2 -> compare.setTarget(CompareTarget.LEASE).setLease(known.number("lease"));
             case 3 ->
                 compare.setTarget(CompareTarget.VALUE)
-                        .setValue(bytes(random.nextInt(4) == 0 ? anyOf(ODD_VALUES, random) : known.text("value")));
+                        .setValue(bytes(random.nextInt(4) == 0 ? anyOf(random, ODD_VALUES) : known.text("value")));
             default -> compare.setTarget(CompareTarget.MOD).setModRevision(known.number("modRevision"));
         }
         return compare.build();

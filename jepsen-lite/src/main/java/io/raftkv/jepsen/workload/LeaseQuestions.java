@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.workload;
 
-import static io.raftkv.jepsen.workload.StoreAttempts.anyOf;
+import static io.raftkv.jepsen.workload.Chance.anyOf;
 
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
@@ -31,7 +31,7 @@ final class LeaseQuestions {
 
     /** The lease for a put, which mostly exists; 0 for none. */
     long forKey(RandomGenerator random) {
-        return granted.isEmpty() || random.nextInt(12) == 0 ? revoked : anyOf(granted, random);
+        return granted.isEmpty() || random.nextInt(12) == 0 ? revoked : anyOf(random, granted);
     }
 
     /** A lease that mostly exists, and never 0. */
@@ -39,7 +39,7 @@ final class LeaseQuestions {
         if (granted.isEmpty() || random.nextInt(5) == 0) {
             return revoked == 0 ? lastId + 1 : revoked;
         }
-        return anyOf(granted, random);
+        return anyOf(random, granted);
     }
 
     /** Grants or revokes a lease. */

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.workload;
 
+import static io.raftkv.jepsen.workload.Chance.anyOf;
+
 import com.google.protobuf.Message;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.server.kv.SessionTicket;
@@ -73,9 +75,9 @@ final class SessionQuestions {
     }
 
     Attempt next(RandomGenerator random) {
-        Session session = StoreAttempts.anyOf(sessions, random);
+        Session session = anyOf(random, sessions);
         if (!session.recent.isEmpty() && random.nextBoolean()) {
-            return StoreAttempts.anyOf(session.recent, random);
+            return anyOf(random, session.recent);
         }
         session.answered = Math.max(session.answered, session.number - random.nextInt(1, 2 * REMEMBERED));
         // A session may refuse a write that returns data. If it accepts one, it must repeat the data.

@@ -4,11 +4,10 @@ import com.google.protobuf.Message;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.jepsen.model.EtcdStore;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.raft.node.RaftNode;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
 
 /** Turns requests of etcd's API into operations with the arguments and answers that a {@code StoreChecker} expects. */
 final class StoreAttempts {
@@ -46,14 +45,10 @@ final class StoreAttempts {
     }
 
     private static CompletableFuture<Answer> refusal(Throwable failure) {
-        Throwable cause = failure.getCause() instanceof NotDoneException refused ? refused : failure;
+        Throwable cause = RaftNode.causeOf(failure);
         String reason = String.valueOf(cause.getMessage());
         return cause instanceof NotDoneException && EtcdStore.REASONS.contains(reason)
                 ? CompletableFuture.completedFuture(new Answer(Map.of(EtcdStore.REFUSED, reason)))
                 : CompletableFuture.failedFuture(failure);
-    }
-
-    static <T> T anyOf(List<T> values, RandomGenerator random) {
-        return values.get(random.nextInt(values.size()));
     }
 }

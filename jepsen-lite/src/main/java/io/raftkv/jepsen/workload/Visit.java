@@ -9,6 +9,7 @@ import io.raftkv.jepsen.checker.ElectionChecker;
 import io.raftkv.jepsen.model.Accounts;
 import io.raftkv.jepsen.model.EtcdStore;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.raft.node.RaftNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,14 +147,14 @@ final class Visit {
     private CompletableFuture<Answer> perform(Rpc rpc) {
         var answer = prepare(rpc)
                 .exceptionally(failure -> {
-                    Throwable cause = Call.causeOf(failure);
+                    Throwable cause = RaftNode.causeOf(failure);
                     throw cause instanceof UnknownOutcomeException unknown
                             ? unknown
                             : new NotDoneException("not prepared: " + cause.getMessage());
                 })
                 .thenCompose(prepared -> question.send()
                         .apply(login.on(rpc))
-                        .exceptionallyCompose(failure -> refusal(rpc, Call.causeOf(failure))))
+                        .exceptionallyCompose(failure -> refusal(rpc, RaftNode.causeOf(failure))))
                 .thenApply(fields -> {
                     var plain = new TreeMap<>(fields);
                     newToken = plain.remove(TOKEN) instanceof String token ? token : "";

@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.workload;
 
-import static io.raftkv.jepsen.workload.AccountQuestions.anyOf;
+import static io.raftkv.jepsen.workload.Chance.anyOf;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -43,7 +43,7 @@ import java.util.random.RandomGenerator;
  * Draws one request that needs rights for keys. A transaction has at most one part that its user is expected to lack the
  * right for, because a second one would hide that the first is not checked.
  */
-final class KeyQuestions {
+final class AccessQuestions {
 
     private static final List<String> KEYS = List.of("a", "a1", "b", "b1", "c", "d", "e", "f", "g");
 
@@ -66,7 +66,7 @@ final class KeyQuestions {
      * @param number makes the lease, its keys and the values unique; positive
      * @param isAllowed what the user is expected to be allowed
      */
-    KeyQuestions(RandomGenerator random, long number, Predicate<Needs> isAllowed, UserWatches watches) {
+    AccessQuestions(RandomGenerator random, long number, Predicate<Needs> isAllowed, UserWatches watches) {
         this.watches = watches;
         this.random = random;
         this.number = number;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the first failure of a search, and puts the way there into words. */
-final class Finding {
+final class FirstFailure {
 
     static final String OWN_CHECK = "A server's own check";
 
@@ -19,7 +19,7 @@ final class Finding {
     private List<Happened> opening = List.of();
     private @Nullable Violation violation;
 
-    Finding(Bounds bounds, RaftConfig.Elections elections, Renamings renamings) {
+    FirstFailure(Bounds bounds, RaftConfig.Elections elections, Renamings renamings) {
         this.bounds = bounds;
         this.elections = elections;
         this.renamings = renamings;
