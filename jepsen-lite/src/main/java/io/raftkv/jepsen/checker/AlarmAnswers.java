@@ -37,10 +37,13 @@ final class AlarmAnswers {
     private final Map<Alarm, Lifetime> alarms = new LinkedHashMap<>();
     private final List<EtcdCall> lists = new ArrayList<>();
 
-    /** From these places in the history on, an operator clears alarms, a nemesis raises some, and a disk may be full. */
+    /** From this event of the history on, the tester may clear any alarm. */
     private final long healedAt;
 
-    private final long nemesisAt;
+    /** From this event on, an alarm of the fault {@code no-space} may be active. */
+    private final long noSpaceAt;
+
+    /** From this event on, a disk may be full. */
     private final long diskFullAt;
 
     AlarmAnswers(List<EtcdCall> calls, List<Event> events) {
@@ -55,7 +58,7 @@ final class AlarmAnswers {
             }
         }
         this.healedAt = first(events, event -> event.function().equals("heal"));
-        this.nemesisAt = first(events, event -> String.valueOf(event.value()).contains("no-space"));
+        this.noSpaceAt = first(events, event -> String.valueOf(event.value()).contains("no-space"));
         this.diskFullAt = first(events, event -> String.valueOf(event.value()).contains("disk-full"));
     }
 
@@ -126,12 +129,12 @@ final class AlarmAnswers {
         if (kind.equals(NOSPACE) && !stops(kind, call)) {
             return isPossible ? wrong(call, refused + "it needs no space", null) : null;
         }
-        if (isPossible || nemesisAt < call.end()) {
+        if (isPossible || noSpaceAt < call.end()) {
             return null;
         }
         // An alarm that the store has raised by itself stays until everything is healed, so a later list shows it.
         for (EtcdCall list : lists) {
-            if (list.begin() > call.end() && list.end() < Math.min(healedAt, nemesisAt) && asksFor(list, kind)) {
+            if (list.begin() > call.end() && list.end() < Math.min(healedAt, noSpaceAt) && asksFor(list, kind)) {
                 return alarms.keySet().containsAll(shownBy(list))
                         ? wrong(call, refused + "no such alarm is active", list)
                         : null;

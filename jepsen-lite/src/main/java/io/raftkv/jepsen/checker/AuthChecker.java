@@ -49,7 +49,7 @@ public final class AuthChecker implements Checker {
 
     private static final String LOGIN = "Authenticate";
 
-    /** Tokens expire, by default after five minutes of a clock that faults may have set. */
+    /** An older token may be refused. By default it lasts five minutes, but faults can advance the clock. */
     private static final long TOKEN_LIFE_NANOS = 60_000_000_000L;
 
     private record Request(Operation operation, EtcdMessage argument, EtcdMessage answer) {
@@ -260,8 +260,8 @@ public final class AuthChecker implements Checker {
 
         private boolean mayBeAllowed(Request request, Needs needs, List<Accounts> states) {
             Token token = tokenOf(request);
-            // A member of etcd that lags accepts a former token for the Auth service, and the others check only the
-            // name.
+            // A lagging member of etcd accepts a former token for the Auth service. The members that then apply the
+            // request check only the user's name.
             boolean isNameEnough = needs.isAdministrative() && !request.argument.isSet("caughtUp");
             return states.stream().anyMatch(state -> {
                 var user = state.users().get(request.user());

@@ -19,7 +19,10 @@ public final class HandoverChecker implements Checker {
     /** After the faults. Answers a list of the clients that are still {@code waiting}, after so many {@code seconds}. */
     public static final String SETTLE = "settle";
 
-    /** After the faults. Succeeds if a holder can ask again, and a client that stops waiting loses its place. */
+    /**
+     * After the faults. Succeeds if a holder can ask again, and a client that stops waiting loses its place. It is not
+     * judged here, because every final read must succeed.
+     */
     public static final String GIVE_UP = "give-up";
 
     /** The answer to a hand-over that has worked. */

@@ -25,7 +25,7 @@ final class Malformed {
     private static @Nullable String faultOf(EtcdCall.Part part) {
         EtcdMessage request = part.request();
         if (request.text("key").isEmpty()) {
-            return "lacks a key";
+            return "has an empty key";
         }
         if (request.isSet("ignoreValue") && !request.text("value").isEmpty()) {
             return "both sets and keeps a value";

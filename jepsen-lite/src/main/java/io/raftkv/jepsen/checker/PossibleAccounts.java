@@ -158,7 +158,7 @@ final class PossibleAccounts {
             Possibility from = unexplored.remove();
             for (int next : open) {
                 Move move = move(from.state, next);
-                // Answered changes are not held to the bound. If it is wrong, the AuthStatus is named and not they.
+                // Only changes without an answer are held to the bound, so a wrong bound is blamed on its AuthStatus.
                 boolean isWorthTrying = steps.get(next).answer != null
                         || (!move.next.equals(from.state) && move.next.accounts.revision() <= highestRevision);
                 if (!from.taken.get(next) && move.fitsAnswer && isWorthTrying) {

@@ -35,7 +35,7 @@ final class Revisions {
     /** For the beginnings of some requests, the earliest revision that was shown to this one or a later one. */
     private final TreeMap<Long, Long> earliestShown = new TreeMap<>();
 
-    /** For the beginnings of some reads of old revisions, the one from then on that has read the oldest revision. */
+    /** For the beginning of each read of an old revision, the read of the oldest one among this and all later reads. */
     private final TreeMap<Long, EtcdCall> oldestRead = new TreeMap<>();
 
     Revisions(List<EtcdCall> calls) {
@@ -139,10 +139,11 @@ final class Revisions {
     }
 
     /**
-     * A read that proves that the store was not compacted up to a revision when a request ended; null if there is none.
+     * A read that began after a request had ended, and has read an older revision than this one; null if there is none.
+     * It proves that the store was not compacted up to this revision when the request ended.
      */
     @Nullable
-    EtcdCall laterReadBefore(EtcdCall call, long revision) {
+    EtcdCall laterReadBelow(EtcdCall call, long revision) {
         var read = oldestRead.higherEntry(call.end());
         return read != null && read.getValue().askedRevision() < revision ? read.getValue() : null;
     }

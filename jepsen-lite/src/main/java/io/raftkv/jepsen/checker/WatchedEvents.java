@@ -139,7 +139,7 @@ final class WatchedEvents {
         Map<?, ?> shownPrevious = event.message(PREVIOUS).fields();
         // The previous pair is lost if its revision was compacted, which only a later read can rule out.
         return shownPrevious.equals(previous)
-                        || (shownPrevious.isEmpty() && revisions.laterReadBefore(watch.call, revision) == null)
+                        || (shownPrevious.isEmpty() && revisions.laterReadBelow(watch.call, revision) == null)
                 ? null
                 : "shows " + change + " with the previous pair " + shownPrevious + " instead of " + previous;
     }

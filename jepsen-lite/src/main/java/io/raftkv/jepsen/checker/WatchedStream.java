@@ -201,7 +201,7 @@ final class WatchedStream {
         }
         long start = watch.request.number("startRevision");
         long next = Math.max(watch.last + 1, start == 0 ? call.response().number("before") + 1 : start);
-        EtcdCall read = revisions.laterReadBefore(call, compacted);
+        EtcdCall read = revisions.laterReadBelow(call, compacted);
         return compacted > next && read == null
                 ? null
                 : watch.wrong(

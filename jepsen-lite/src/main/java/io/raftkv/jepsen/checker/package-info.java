@@ -11,6 +11,10 @@
  *       <td>{@link io.raftkv.jepsen.checker.LinearizabilityChecker} with
  *       {@link io.raftkv.jepsen.model.CasRegisterModel}</td></tr>
  *   <tr><td>{@code kv}</td>
+ *       <td>{@code put}, {@code get}, {@code delete}, {@code range}, {@code range-at} and {@code txn}</td>
+ *       <td>{@link io.raftkv.jepsen.checker.LinearizabilityChecker} with
+ *       {@link io.raftkv.jepsen.model.MvccModel}</td></tr>
+ *   <tr><td>{@code store}</td>
  *       <td>{@code Range}, {@code Put} and other requests of etcd's API, with its messages</td>
  *       <td>{@link io.raftkv.jepsen.checker.StoreChecker}</td></tr>
  *   <tr><td>{@code append}</td>
@@ -33,17 +37,26 @@
  *       list of events and progress</td>
  *       <td>{@link io.raftkv.jepsen.checker.WatchChecker}</td></tr>
  *   <tr><td>{@code lease}</td>
- *       <td>{@code grant} and {@code keep-alive} answer a TTL; {@code revoke}; {@code read} answers the number of keys
- *       of each lease; the key names the lease</td>
+ *       <td>{@code grant} and {@code keep-alive} answer a TTL; {@code revoke}; {@code time-to-live} answers the
+ *       remaining seconds; {@code read} answers the number of keys of each lease; the key names the lease</td>
  *       <td>{@link io.raftkv.jepsen.checker.LeaseChecker}</td></tr>
  *   <tr><td>{@code lock}</td>
  *       <td>{@code acquire} answers a fencing token; {@code write} with a token answers the token of the previous
  *       write; {@code release} of a token</td>
- *       <td>{@link io.raftkv.jepsen.checker.FencingChecker}</td></tr>
+ *       <td>{@link io.raftkv.jepsen.checker.FencingChecker}, and
+ *       {@link io.raftkv.jepsen.checker.HandoverChecker} for {@code hand-over} and {@code settle}</td></tr>
  *   <tr><td>{@code session}</td>
  *       <td>{@code increment} with a number, which stays the same when the increment is repeated; the key names the
  *       counter; {@code read} answers <code>{counter: value}</code></td>
  *       <td>{@link io.raftkv.jepsen.checker.SessionChecker}</td></tr>
+ *   <tr><td>{@code election}</td>
+ *       <td>{@code campaign}, {@code proclaim}, {@code resign}, {@code revoke}, {@code leader} and {@code observe};
+ *       each answer includes the keys of the election, which the key of the event names</td>
+ *       <td>{@link io.raftkv.jepsen.checker.ElectionChecker}, and
+ *       {@link io.raftkv.jepsen.checker.HandoverChecker} as for {@code lock}</td></tr>
+ *   <tr><td>{@code auth}</td>
+ *       <td>the methods of etcd's API, each with its request and the user who sends it</td>
+ *       <td>{@link io.raftkv.jepsen.checker.AuthChecker}</td></tr>
  * </table>
  *
  * <p>After an operation with an unknown outcome, a process may continue under the same number. A failed operation had

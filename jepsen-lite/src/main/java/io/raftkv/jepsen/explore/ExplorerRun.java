@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 /** Repeats events in the world of the explorer, so that a reader can step through them there. */
 final class ExplorerRun {
 
-    /** The way needs a message or an action that does not exist here. Every other exception is the failure that the way leads to. */
+    /**
+     * The way needs a message or an action that does not exist here. Every other exception is the failure that the way
+     * leads to.
+     */
     private static final class NotRepeatable extends RuntimeException {
         private static final long serialVersionUID = 1;
     }

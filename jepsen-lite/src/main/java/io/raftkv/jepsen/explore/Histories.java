@@ -12,7 +12,7 @@ final class Histories {
     /**
      * What the servers must never contradict later.
      *
-     * @param guarantees never told anything more
+     * @param guarantees must not be changed; a successor has a copy
      * @param successors the histories after the transitions that have been checked
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared

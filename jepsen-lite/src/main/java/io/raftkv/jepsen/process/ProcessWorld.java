@@ -205,7 +205,7 @@ public final class ProcessWorld {
         findings.add(new Finding("same state", recovery.sameState()));
         findings.add(new Finding("processes", unexpectedExits()));
         if (servers.program() instanceof Program.RaftKv) {
-            findings.add(new Finding("servers", ServerLogs.withoutExceptions(places)));
+            findings.add(new Finding(Finding.SERVERS, ServerLogs.withoutExceptions(places)));
         }
         findings.add(new Finding("injection", injection()));
         var history = recorder.history();

@@ -14,8 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Writes the files of a run: {@code index.html}, for a violation {@code servers.html}, the history as {@code history.jsonl}, the faults as {@code
- * schedule.txt}, and everything needed to repeat the run as {@code run.json}.
+ * Writes the files of a run: {@code index.html}, for a violation {@code servers.html}, the history as {@code
+ * history.jsonl}, the faults as {@code schedule.txt}, and everything needed to repeat the run as {@code run.json}.
  */
 public final class RunDirectory {
 

@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 /** Recognizes violations that a store causes by itself. Raft's messages would explain nothing about them. */
 final class StoreMistake {
 
-    /** The checks that compare contents, but for the kinds in which a member is only late. */
+    /** The checks that compare contents. */
     private static final Set<String> CHECKS = Set.of(new StoreChecker().name(), "watch", "same state");
 
+    /** Their kinds of violation in which a member is only late. */
     private static final Set<String> LATE = Set.of("stale", "behind");
 
     private StoreMistake() {}

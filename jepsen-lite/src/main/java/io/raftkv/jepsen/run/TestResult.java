@@ -28,7 +28,7 @@ public record TestResult(TestSpec spec, Schedule schedule, History history, List
         /** The check that the simulation makes after every event. A violation ends the run at once. */
         public static final String GUARANTEES_OF_RAFT = "guarantees of Raft";
 
-        /** The check that no simulated server throws an exception or stops by itself. That, too, ends the run at once. */
+        /** The check that no server throws an exception or stops by itself. That, too, ends a simulated run at once. */
         public static final String SERVERS = "servers";
 
         /** Whether both are violations of the same check and have a kind in common. */

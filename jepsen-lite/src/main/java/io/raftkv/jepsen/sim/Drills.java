@@ -28,8 +28,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Stages situations that random faults and random requests rarely meet in, on key-value servers that have recovered. Only
- * a wrong answer counts. A drill that cannot be carried out, for example because of a late election, proves nothing.
+ * Stages situations that random faults and requests rarely produce, on key-value servers that have recovered. Only a
+ * wrong answer counts. A drill that cannot be carried out, for example because of a late election, proves nothing.
  */
 final class Drills {
 

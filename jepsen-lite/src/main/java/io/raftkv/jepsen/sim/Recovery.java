@@ -330,7 +330,7 @@ final class Recovery {
                         + String.join("; ", words));
     }
 
-    /** What the members wait for that are behind the latest leader, each in a further line of an explanation. */
+    /** A further line of an explanation for each member that is behind the latest leader, with what it waits for. */
     String laggardsInLines() {
         return laggards().stream().map(laggard -> "\n  " + laggard).collect(Collectors.joining());
     }

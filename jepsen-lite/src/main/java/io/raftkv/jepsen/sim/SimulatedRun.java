@@ -315,7 +315,7 @@ public final class SimulatedRun<A extends Invocation> {
         return recovery.sameState();
     }
 
-    /** Checks that the servers have answered in time, and that they end every operation. For the time after {@link #recover}. */
+    /** After {@link #recover}, checks that the servers have answered in time and have ended every operation. */
     Verdict answered() {
         var unused = recovery.await(answers::isSettled); // the verdict names what has not ended
         return answers.verdict(history());

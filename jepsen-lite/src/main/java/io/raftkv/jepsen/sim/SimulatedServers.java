@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Complete key-value servers. Each has a node with its log, and a store that loses everything since its last flush in a
- * crash. Compared with a real server, only gRPC and RocksDB are missing.
+ * crash. Compared with a real server, only gRPC's transport and RocksDB are missing.
  */
 public final class SimulatedServers implements Servers<Attempt> {
 

@@ -56,7 +56,7 @@ final class Thrown {
                 && !isOfTester(failure);
     }
 
-    /** Further lines with the class and the place of the first cause that has a place. */
+    /** Further lines of an explanation, with the class and the place of the innermost cause that has a place. */
     private static String details(Throwable thrown) {
         return causes(thrown)
                         .flatMap(cause -> originOf(cause).stream().map(origin -> "\n  " + cause + " at " + origin))
@@ -65,7 +65,10 @@ final class Thrown {
                 + blame(thrown);
     }
 
-    /** A server blames its disk for data that it cannot read. The simulation reports nothing of a disk with faults. */
+    /**
+     * A server blames its disk for data that it cannot read. Such a failure ends the run only if no fault has hit that
+     * disk, so the server is wrong about the cause.
+     */
     private static String blame(Throwable thrown) {
         return causes(thrown)
                         .anyMatch(cause -> cause instanceof StorageException || cause instanceof DamagedStoreException)

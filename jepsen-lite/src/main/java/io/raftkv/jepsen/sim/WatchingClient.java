@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client with one stream of watches of limited duration at a simulated server. While the client pauses, the server must keep its
- * events.
+ * A client with one stream of watches of limited duration at a simulated server. While the client pauses, the
+ * server must keep its events.
  */
 final class WatchingClient implements Subscriber {
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AuthWorkload implements Workload {
 
-    /** Hashing a password takes longer than a hundred other operations. So many hashes are free at the start. */
+    /** Hashing a password takes longer than a hundred other operations. A run may begin with this many. */
     private static final int FIRST_HASHES = 14;
 
     private static final int OPERATIONS_PER_HASH = 50;
@@ -209,7 +209,10 @@ final class AuthWorkload implements Workload {
         }
     }
 
-    /** Reads the auth revision, which limits the changes that may have taken effect. Then disables authentication, for the checks that follow. */
+    /**
+     * Reads the auth revision, which limits the changes that may have taken effect. Then disables authentication, for
+     * the checks that follow.
+     */
     @Override
     public List<Attempt> finalReads() {
         return List.of(

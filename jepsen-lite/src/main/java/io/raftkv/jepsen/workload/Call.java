@@ -33,7 +33,7 @@ public final class Call<A> {
     private final List<A> responses = new CopyOnWriteArrayList<>();
     private final List<Wish<A>> wishes = new CopyOnWriteArrayList<>();
 
-    /** Completes when the call ends, with the failure of all who still wait for a response. */
+    /** Completes when the call ends, with the failure for all wishes that no response has met. */
     private final CompletableFuture<Throwable> end = new CompletableFuture<>();
 
     private Call(ClientCall<?, A> call) {

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The whole gRPC API of one server. Each request is sent once, and fails as those of {@link Store} do.
+ * The whole gRPC API of one server. Each request is sent once. It fails with {@link NotDoneException} if it certainly
+ * had no effect, and otherwise with {@link UnknownOutcomeException}.
  *
  * @param channel to the server, without retries
  * @param timer completes after a time, which is virtual in the simulation

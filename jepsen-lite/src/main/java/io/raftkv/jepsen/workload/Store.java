@@ -126,7 +126,10 @@ public interface Store {
         return unsupported("locks");
     }
 
-    /** The whole gRPC API of the server, if it has one. */
+    /**
+     * The whole gRPC API of the server, if it has one. In the simulation, only these calls pass through the server's
+     * gRPC services and its check of tokens.
+     */
     default Optional<Rpc> rpc() {
         return Optional.empty();
     }

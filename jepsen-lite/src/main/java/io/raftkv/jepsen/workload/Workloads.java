@@ -26,7 +26,8 @@ public final class Workloads {
                     KvWorkload::new),
             new Entry(
                     "store",
-                    "all requests of etcd's KV API on a few keys: each answer is that of the store at its revision",
+                    "keys, watches, leases and alarms with all options: each answer is that of the store at its"
+                            + " revision",
                     StoreWorkload::new),
             new Entry("append", "transactions on lists: strictly serializable", AppendWorkload::new),
             new Entry("bank", "transfers between accounts: the total never changes", BankWorkload::new),
