@@ -95,9 +95,9 @@ final class RunCommand implements Callable<Integer> {
             paramLabel = "TIME",
             description =
                     "search: draw another test for each seed, on all processors, until a violation is found or this"
-                        + " time has passed. --world, --workload and --nemesis narrow it down, and --seed is the first"
-                        + " one; other descriptions of a test are refused, except with --node (default without any"
-                        + " other flag: 10m)")
+                            + " time has passed. --world, --workload and --nemesis narrow it down, and --seed is the first"
+                            + " one; other descriptions of a test are refused, except with --node (default without any"
+                            + " other flag: 10m)")
     private @Nullable Duration within;
 
     @Option(

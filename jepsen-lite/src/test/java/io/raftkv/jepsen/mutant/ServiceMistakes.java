@@ -92,7 +92,7 @@ final class ServiceMistakes {
                             "api.LockService",
                             ".setKey(request.getKey())",
                             ".setKey(request.getKey()).setRangeEnd(request.getKey().substring(0,"
-                                + " request.getKey().toStringUtf8().indexOf('/')).concat(ByteString.copyFromUtf8(\"0\")))")),
+                                    + " request.getKey().toStringUtf8().indexOf('/')).concat(ByteString.copyFromUtf8(\"0\")))")),
             // Users and rights.
             Mutant.of(
                     "the rights for the failure branch of a Txn are not checked",
