@@ -90,9 +90,13 @@ final class WatchWorkload implements Workload {
     }
 
     /** Converts responses to the answer that {@link WatchChecker} expects. */
-    private static List<List<Object>> plain(List<WatchResponse> responses) {
+    static List<List<Object>> plain(List<WatchResponse> responses) {
         var told = new ArrayList<List<Object>>();
+        // An etcd holds events back until it has confirmed their watch, but not the progress of the whole stream. Its
+        // clients apply that only to confirmed watches.
+        boolean isConfirmed = false;
         for (WatchResponse response : responses) {
+            isConfirmed |= response.getCreated();
             for (Event event : response.getEventsList()) {
                 long revision = event.getKv().getModRevision();
                 String key = Etcd.key(event.getKv());
@@ -103,7 +107,10 @@ final class WatchWorkload implements Workload {
             }
             if (response.getCompactRevision() > 0) {
                 told.add(List.of("compacted", response.getCompactRevision()));
-            } else if (response.getEventsCount() == 0 && !response.getCreated() && !response.getCanceled()) {
+            } else if (isConfirmed
+                    && response.getEventsCount() == 0
+                    && !response.getCreated()
+                    && !response.getCanceled()) {
                 told.add(List.of("progress", response.getHeader().getRevision()));
             }
         }
