@@ -64,7 +64,7 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
     /**
      * Runs a plan that passes {@link #check}. No process and no file remains.
      *
-     * @throws HarnessException if the program cannot be started
+     * @throws io.raftkv.jepsen.process.HarnessException if the program cannot be started
      */
     public NodeResult run(Plan plan) {
         return run(plan, () -> false);
