@@ -287,6 +287,7 @@ final class Mutants {
     static SortedMap<String, List<Mutant>> byGroup() {
         return new TreeMap<>(Map.of(
                 "api", ApiMistakes.ALL,
+                "blind", BlindMistakes.ALL,
                 "consensus", ConsensusMistakes.ALL,
                 "known", Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList(),
                 "process", ProcessMistakes.ALL,
