@@ -84,6 +84,7 @@ public final class TracedMessages {
             case Parcel.OfSnapshot(SnapshotPart part) ->
                 rows.add(new MessageRow.Arrow(time, part.from(), part.to(), text(part), loss, Weight.NOTABLE));
             case Parcel.OfMessage(Message message) -> add(time, message, loss);
+            case Parcel.OfFreight ofAnotherGroup -> {}
         }
     }
 

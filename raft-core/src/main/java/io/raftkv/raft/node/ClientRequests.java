@@ -133,9 +133,12 @@ final class ClientRequests<R> {
     }
 
     private boolean tooManyPending() {
-        int pending = proposals.size() + reads.size() + applier.waitingReaders() + changes.size() + transfer.size();
+        return pending() + applier.waitingReaders() >= config.maxPendingRequests();
+    }
 
-        return pending >= config.maxPendingRequests();
+    /** The number of requests that wait for the core. */
+    int pending() {
+        return proposals.size() + reads.size() + changes.size() + transfer.size();
     }
 
     /**

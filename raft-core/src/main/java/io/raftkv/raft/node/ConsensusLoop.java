@@ -8,7 +8,6 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.core.ReadPolicy;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;
@@ -18,6 +17,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first stage. It owns {@link Raft}. In each turn it passes all queued inputs to the core, one at a time, lets the
@@ -52,6 +52,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final Lag lag = new Lag();
     private final Participation participation;
     private final Loop loop;
+
+    /** Null without a host. */
+    private final @Nullable Rest rest;
 
     /**
      * From peers. Bounded; messages that do not fit are dropped. Separate from client requests, so that a flood of them
@@ -97,9 +100,11 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 ApplyQueue.withCacheForUnapplied(config.raft()),
                 state,
                 environment.random(),
-                now - headStartNanos(config, environment));
+                now - config.headStartNanos(environment));
         this.core = new ObservedCore(raft, environment.observer(), now);
         this.loop = environment.newLoop("raft-consensus", new FailStop(this, onFailure));
+        Host host = environment.host();
+        this.rest = host == null ? null : new Rest(host, raft, core, now);
         this.maxBytesPerForce = APPENDS_PER_FORCE * config.raft().windows().maxAppendBytes();
         this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
         this.writer = new LogWriter(storage, maxBytesPerForce, environment, raft.self(), this, metrics, onFailure);
@@ -143,16 +148,10 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         metrics.queue("batches", applier::waiting);
     }
 
-    /** The core counts as started this much earlier, and so its first election comes sooner. */
-    private static long headStartNanos(RaftNodeConfig config, Environment environment) {
-        boolean mayHavePromised = config.raft().readPolicy() instanceof ReadPolicy.Lease;
-        return mayHavePromised ? 0 : environment.headStart().toNanos();
-    }
-
     void start() {
         members.observe(raft.log().configuration());
         applier.loop().start();
-        writer.loop().start();
+        writer.start(loop::wake);
         snapshots.loop().start();
         loop.start();
         participation.start(new Transport.Receiver() {
@@ -226,7 +225,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     /** Stops the loops in the order of the pipeline, and then fails all requests that are still waiting. */
     void close() {
         loop.close();
-        writer.loop().close();
+        writer.close();
         snapshots.loop().close();
         applier.loop().close();
         requests.stop();
@@ -294,6 +293,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     @Override
     public long run(long now) {
+        if (rest != null) {
+            rest.awake(now);
+        }
         for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
             completion.run();
         }
@@ -307,10 +309,13 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             requests.expire(now);
             return Math.min(participation.remind(now), requests.nextDeadline());
         }
-        if (now >= raft.nextDeadline()) {
+        boolean isBusy = requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
+        boolean rests = rest != null && rest.begins(now, isBusy);
+        writer.watchSpace(!rests);
+        if (!rests && now >= raft.nextDeadline()) {
             step(new Input.Tick());
         }
-        if (space.isTimeToHandOver(now, raft.isLeader())) {
+        if (!rests && space.isTimeToHandOver(now, raft.isLeader())) {
             step(new Input.TransferRequested(0));
         }
         switch (leadership.observe()) {
@@ -333,7 +338,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         status = RaftStatus.of(raft, applier.appliedIndex());
         lag.observe(status.commitIndex(), status.appliedIndex(), now);
 
-        return Math.min(raft.nextDeadline(), requests.nextDeadline());
+        return rests ? WHEN_WOKEN : Math.min(raft.nextDeadline(), requests.nextDeadline());
     }
 
     private void stepFromPeer(Message message, long now) {
@@ -358,7 +363,11 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     }
 
     private void step(Input input) {
-        core.step(environment.nanoTime(), input);
+        long now = environment.nanoTime();
+        if (rest != null) {
+            rest.notice(input, now);
+        }
+        core.step(now, input);
     }
 
     private void carryOut(Effects effects, long now) {

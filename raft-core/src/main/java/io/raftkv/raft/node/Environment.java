@@ -4,6 +4,7 @@ import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that reaches a node from outside: time, threads, randomness, disk and network. A node uses nothing else, and
@@ -35,6 +36,11 @@ public interface Environment {
     /** The observer of this node's algorithm; none by default. Called once. */
     default StepObserver observer() {
         return StepObserver.NONE;
+    }
+
+    /** What this node shares with the nodes of other groups in its process; null, the default, if it is alone. */
+    default @Nullable Host host() {
+        return null;
     }
 
     /**

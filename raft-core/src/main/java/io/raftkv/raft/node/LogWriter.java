@@ -4,6 +4,7 @@ import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.storage.JournaledLog;
 import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One force covers a bounded number of bytes; the remaining writes wait for the next one. So even a disk that
  * receives more than it can write keeps reporting progress, and is not mistaken for a dead one.
+ *
+ * <p>With a {@link Host}, it leaves the force to the host's journal, and meanwhile goes on with the next writes.
  *
  * <p>The queue has no limit of its own. {@link UnfinishedWrites} and the windows of the core bound its length.
  */
@@ -48,6 +51,9 @@ final class LogWriter implements LoopBody {
 
         /** Changes the list of participants. */
         record NoteParticipants(Consumer<Participants> change) implements Job {}
+
+        /** Forces the entries that only the host's journal has made durable so far. */
+        record Settle(Runnable done) implements Job {}
     }
 
     /** Reads entries that must be applied and are no longer in memory. */
@@ -56,7 +62,7 @@ final class LogWriter implements LoopBody {
     /** The total time of the finished forces, and the begin of the current one if there is one. */
     private record Forcing(long finishedNanos, boolean isUnderWay, long since) {}
 
-    /** Receives the log writer's results; called by its thread. */
+    /** Receives the log writer's results; called by one thread at a time. */
     interface Listener {
         /**
          * The oldest {@code count} unfinished {@link Job.Write}s are durable, and {@code toSelf} are their messages to
@@ -100,6 +106,13 @@ final class LogWriter implements LoopBody {
     private final Listener listener;
     private final RaftMetrics metrics;
     private final Loop loop;
+
+    /** Both null if this node forces its own log. */
+    private final @Nullable Host host;
+
+    private final @Nullable JournaledLog journaled;
+
+    private volatile boolean watchesSpace = true;
     private long warnAgainAt = Long.MIN_VALUE;
     private volatile Forcing forcing = new Forcing(0, false, 0);
 
@@ -122,11 +135,48 @@ final class LogWriter implements LoopBody {
         this.self = self;
         this.listener = listener;
         this.metrics = metrics;
+        this.host = environment.host();
+        this.journaled = host == null ? null : JournaledLog.open(environment.disk(), storage);
         this.loop = environment.newLoop("raft-log-writer", new FailStop(this, onFailure));
     }
 
-    Loop loop() {
-        return loop;
+    /** Starts the loop, and introduces the node to its host, which runs {@code onHeartbeats} when these change. */
+    void start(Runnable onHeartbeats) {
+        if (host != null) {
+            host.admit(new Host.Guest() {
+                @Override
+                public void heartbeatsChanged() {
+                    onHeartbeats.run();
+                }
+
+                @Override
+                public void settle(Runnable done) {
+                    submit(new Job.Settle(done));
+                }
+            });
+        }
+        loop.start();
+    }
+
+    /** Stops the loop. The log no longer depends on the host's journal afterwards. */
+    void close() {
+        loop.close();
+        if (host != null) {
+            try {
+                storage.sync();
+                host.leave(null);
+            } catch (RuntimeException failure) {
+                host.leave(failure);
+            }
+        }
+    }
+
+    /** Sets whether the loop checks for free space while it has nothing to write. Called by the consensus loop. */
+    void watchSpace(boolean watches) {
+        if (watches != watchesSpace) {
+            watchesSpace = watches;
+            loop.wake();
+        }
     }
 
     void submit(Job job) {
@@ -163,7 +213,7 @@ final class LogWriter implements LoopBody {
         for (Job job = queue.poll(); job != null; job = bytes < maxBytesPerForce ? queue.poll() : null) {
             switch (job) {
                 case Job.Write write -> {
-                    storage.write(write.writes());
+                    stage(write.writes());
                     done.add(write);
                     bytes += write.bytes();
                 }
@@ -171,9 +221,18 @@ final class LogWriter implements LoopBody {
                     listener.report(new Input.EntriesRead(
                             request, storage.read(request.fromIndex(), request.lastIndex(), request.maxBytes())));
                 case Job.NoteParticipants(var change) -> change.accept(storage.participants());
+                case Job.Settle(var whenSettled) -> {
+                    storage.sync();
+                    whenSettled.run();
+                }
             }
         }
-        if (!done.isEmpty()) {
+        if (!done.isEmpty() && host != null && journaled != null) {
+            host.commit(journaled.takeBatch(), () -> {
+                metrics.forced(environment.nanoTime() - now, done.size());
+                sendWaitingMessages(done);
+            });
+        } else if (!done.isEmpty()) {
             force(done);
             sendWaitingMessages(done);
         } else if (storage.hasMoreToFree()) {
@@ -182,7 +241,15 @@ final class LogWriter implements LoopBody {
         if (!queue.isEmpty() || storage.hasMoreToFree()) {
             loop.wake();
         }
-        return now + CHECK_SPACE_EVERY_NANOS;
+        return watchesSpace ? now + CHECK_SPACE_EVERY_NANOS : WHEN_WOKEN;
+    }
+
+    private void stage(List<Effects.Write> writes) {
+        if (journaled == null) {
+            storage.write(writes);
+        } else {
+            journaled.write(writes);
+        }
     }
 
     private void force(List<Job.Write> batch) {

@@ -3,6 +3,7 @@ package io.raftkv.raft.node;
 import static io.raftkv.raft.core.Invariants.require;
 
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.core.ReadPolicy;
 import io.raftkv.raft.storage.StorageOptions;
 import java.time.Duration;
 import java.util.Map;
@@ -193,6 +194,12 @@ public record RaftNodeConfig(
     /** This configuration with other addresses. */
     public RaftNodeConfig withAddresses(Map<Long, String> newAddresses) {
         return with(draft -> draft.addresses = newAddresses);
+    }
+
+    /** The core counts as started this much earlier, and so its first election comes sooner. */
+    long headStartNanos(Environment environment) {
+        boolean mayHavePromised = raft.readPolicy() instanceof ReadPolicy.Lease;
+        return mayHavePromised ? 0 : environment.headStart().toNanos();
     }
 
     /** The settings that a {@code with} method can change. */

@@ -6,8 +6,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/** The real environment: one thread per loop, the JVM's monotonic clock, a real disk and network. */
+/** The real environment: threads for the loops, the JVM's monotonic clock, a real disk and network. */
 public final class SystemEnvironment implements Environment {
 
     private final String threadPrefix;
@@ -17,6 +18,9 @@ public final class SystemEnvironment implements Environment {
     private final Transport transport;
     private final StepObserver observer;
     private final Duration headStart;
+
+    /** Null if each loop has its own thread. */
+    private final @Nullable LoopPools pools;
 
     /**
      * Uses the JVM's clock.
@@ -33,7 +37,7 @@ public final class SystemEnvironment implements Environment {
      * @param clock monotonic nanoseconds; called by many threads
      */
     public SystemEnvironment(String name, Disk disk, Transport transport, LongSupplier clock) {
-        this(name + "/", disk, transport, clock, StepObserver.NONE, Duration.ZERO);
+        this(name + "/", disk, transport, clock, StepObserver.NONE, Duration.ZERO, null);
     }
 
     private SystemEnvironment(
@@ -42,23 +46,34 @@ public final class SystemEnvironment implements Environment {
             Transport transport,
             LongSupplier clock,
             StepObserver observer,
-            Duration headStart) {
+            Duration headStart,
+            @Nullable LoopPools pools) {
         this.threadPrefix = threadPrefix;
         this.disk = disk;
         this.transport = transport;
         this.clock = clock;
         this.observer = observer;
         this.headStart = headStart;
+        this.pools = pools;
     }
 
     /** The same environment for a node whose steps are observed, for example by a {@link JsonTrace}. */
     public SystemEnvironment observedBy(StepObserver newObserver) {
-        return new SystemEnvironment(threadPrefix, disk, transport, clock, newObserver, headStart);
+        return new SystemEnvironment(threadPrefix, disk, transport, clock, newObserver, headStart, pools);
     }
 
     /** The same environment with a head start for the first election; see {@link #headStart}. */
     public SystemEnvironment withHeadStart(Duration newHeadStart) {
-        return new SystemEnvironment(threadPrefix, disk, transport, clock, observer, newHeadStart);
+        return new SystemEnvironment(threadPrefix, disk, transport, clock, observer, newHeadStart, pools);
+    }
+
+    /**
+     * The same environment for many nodes. Loops with the same name share as many threads as there are processors, but at
+     * least two. These threads do not keep the JVM alive.
+     */
+    public SystemEnvironment withSharedThreads() {
+        return new SystemEnvironment(
+                threadPrefix, disk, transport, clock, observer, headStart, new LoopPools(threadPrefix));
     }
 
     @Override
@@ -93,6 +108,6 @@ public final class SystemEnvironment implements Environment {
 
     @Override
     public Loop newLoop(String name, LoopBody body) {
-        return new ThreadLoop(threadPrefix + name, body, clock);
+        return pools == null ? new ThreadLoop(threadPrefix + name, body, clock) : pools.newLoop(name, body, clock);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.raft.sim;
 
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.snapshot.SnapshotPart;
+import io.raftkv.raft.transport.Freight;
 import io.raftkv.raft.transport.Transport;
 
 /** Anything that is sent over the simulated network. */
@@ -61,6 +62,41 @@ public sealed interface Parcel {
         @Override
         public String toString() {
             return part.toString();
+        }
+    }
+
+    /** Anything that the host of other groups sends. */
+    record OfFreight(Freight freight) implements Parcel {
+        @Override
+        public long from() {
+            return freight.from();
+        }
+
+        @Override
+        public long to() {
+            return freight.to();
+        }
+
+        @Override
+        public long bytes() {
+            return switch (freight) {
+                case Freight.OfMessage f -> new OfMessage(f.message()).bytes();
+                case Freight.OfSnapshot f -> new OfSnapshot(f.part()).bytes();
+                case Freight.Heartbeat f -> FIXED_BYTES * (1 + f.idle().size());
+            };
+        }
+
+        /** Does nothing, because freight is for the host, not for the node of the transport's own group. */
+        @Override
+        public void deliver(Transport.Receiver receiver) {}
+
+        @Override
+        public String toString() {
+            return switch (freight) {
+                case Freight.OfMessage f -> "group " + Long.toHexString(f.group()) + ": " + f.message();
+                case Freight.OfSnapshot f -> "group " + Long.toHexString(f.group()) + ": " + f.part();
+                case Freight.Heartbeat f -> "heartbeat of the host, " + f.idle().size() + " idle";
+            };
         }
     }
 

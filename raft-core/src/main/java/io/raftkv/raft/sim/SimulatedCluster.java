@@ -3,6 +3,7 @@ package io.raftkv.raft.sim;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
@@ -202,6 +203,18 @@ public final class SimulatedCluster<R> implements Cluster {
             throw new IllegalStateException("S" + id + " is not running");
         }
         return node;
+    }
+
+    /**
+     * The environment of a running server, in which a {@code RaftHost} can run further groups. They share the server's
+     * faults, and end with it.
+     */
+    public Environment environment(long id) {
+        Environment environment = server(id).environment();
+        if (environment == null) {
+            throw new IllegalStateException("S" + id + " is not running");
+        }
+        return environment;
     }
 
     @Override

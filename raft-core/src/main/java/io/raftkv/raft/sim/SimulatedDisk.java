@@ -262,8 +262,9 @@ public final class SimulatedDisk implements Disk {
     public List<String> list(String directory) {
         String prefix = directory.isEmpty() ? "" : directory + "/";
         return files.keySet().stream()
-                .filter(path -> isIn(prefix, path))
-                .map(path -> path.substring(prefix.length()))
+                .filter(path -> path.startsWith(prefix))
+                .map(path -> path.substring(prefix.length()).split("/", 2)[0])
+                .distinct()
                 .sorted()
                 .toList();
     }

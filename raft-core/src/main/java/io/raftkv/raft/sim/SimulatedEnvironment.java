@@ -6,7 +6,9 @@ import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.transport.Transport;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ final class SimulatedEnvironment implements Environment {
         OVER
     }
 
-    private static final String LOG_WRITER = "raft-log-writer";
+    private static final Set<String> WAIT_FOR_DISK = Set.of("raft-log-writer", "raft-journal");
 
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -32,7 +34,7 @@ final class SimulatedEnvironment implements Environment {
     private final StepObserver observer;
     private final Runnable afterEach;
     private final List<SimulatedLoop> loops = new ArrayList<>();
-    private @Nullable SimulatedLoop logWriter;
+    private final Set<SimulatedLoop> logWriters = new HashSet<>();
     private Life life = Life.RUNS;
 
     /** The loop whose body is running; null between runs. */
@@ -89,8 +91,8 @@ final class SimulatedEnvironment implements Environment {
     @Override
     public Loop newLoop(String name, LoopBody body) {
         var loop = new SimulatedLoop(this, simulation, body);
-        if (name.equals(LOG_WRITER)) {
-            logWriter = loop;
+        if (WAIT_FOR_DISK.contains(name)) {
+            logWriters.add(loop);
         }
         loops.add(loop);
         return loop;
@@ -103,7 +105,7 @@ final class SimulatedEnvironment implements Environment {
     }
 
     boolean letsRun(SimulatedLoop loop) {
-        return life == Life.RUNS || (life == Life.WAITS_FOR_DISK && loop != logWriter);
+        return life == Life.RUNS || (life == Life.WAITS_FOR_DISK && !logWriters.contains(loop));
     }
 
     /** Runs the body of a loop and then the checks. Returns the time at which the body wants to run again. */

@@ -3,6 +3,7 @@ package io.raftkv.raft.sim;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
@@ -87,6 +88,12 @@ public final class SimulatedServer<R> {
     /** The running or suspended node; null if there is none. */
     public @Nullable RaftNode<R> node() {
         return running == null ? null : running.node();
+    }
+
+    /** The environment of the running or suspended node; null if there is none. */
+    @Nullable
+    Environment environment() {
+        return running == null ? null : running.environment();
     }
 
     boolean isDamaged() {

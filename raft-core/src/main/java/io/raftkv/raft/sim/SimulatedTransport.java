@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.snapshot.SnapshotPart;
-import io.raftkv.raft.transport.Transport;
+import io.raftkv.raft.transport.Freight;
+import io.raftkv.raft.transport.SharedTransport;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * afterwards only its peers, so a node that fails to update them is noticed. Servers that it has heard from are always
  * answered, because this server's configuration may be outdated (P 6).
  */
-final class SimulatedTransport implements Transport {
+final class SimulatedTransport implements SharedTransport {
 
     private final long self;
     private final SimulatedNetwork network;
@@ -27,6 +29,8 @@ final class SimulatedTransport implements Transport {
 
     /** Null before the start and after the end. */
     private @Nullable Receiver receiver;
+
+    private Consumer<Freight> host = dropped -> {};
 
     SimulatedTransport(long self, SimulatedNetwork network) {
         this.self = self;
@@ -42,7 +46,21 @@ final class SimulatedTransport implements Transport {
     /** Passes on a message that has arrived. */
     void receive(Parcel parcel) {
         heardFrom.add(parcel.from());
-        parcel.deliver(requireNonNull(receiver));
+        if (parcel instanceof Parcel.OfFreight(var freight)) {
+            host.accept(freight);
+        } else {
+            parcel.deliver(requireNonNull(receiver));
+        }
+    }
+
+    @Override
+    public void onFreight(Consumer<Freight> newHost) {
+        host = newHost;
+    }
+
+    @Override
+    public void carry(Freight freight) {
+        send(new Parcel.OfFreight(freight));
     }
 
     @Override

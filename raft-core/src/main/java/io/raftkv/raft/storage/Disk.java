@@ -17,7 +17,7 @@ import java.util.List;
 public interface Disk {
 
     /**
-     * Names of the files in {@code directory}, sorted; empty if the directory does not exist. {@code ""} is the root.
+     * Names of the files and directories in {@code directory}, sorted; empty if the directory does not exist. {@code ""} is the root.
      */
     List<String> list(String directory) throws IOException;
 
@@ -36,7 +36,7 @@ public interface Disk {
     /** Renames a file, atomically replacing {@code to} if that exists. */
     void rename(String from, String to) throws IOException;
 
-    /** Deletes a file; does nothing if it does not exist. */
+    /** Deletes a file or an empty directory; does nothing if it does not exist. */
     void delete(String path) throws IOException;
 
     /** Makes creations, renamings and deletions in {@code directory} durable. */
@@ -54,4 +54,12 @@ public interface Disk {
 
     /** The directory as operators know it, for messages. */
     String describe();
+
+    /**
+     * A directory of this disk as a disk of its own. The directory must exist. Locking it has no effect, so its owner
+     * must hold the lock of this disk.
+     */
+    default Disk within(String directory) {
+        return new Subdirectory(this, directory);
+    }
 }

@@ -139,6 +139,21 @@ public final class RaftStorage implements AutoCloseable {
         }
     }
 
+    /** Passes the staged writes to the file system, without a force, if they have at least this many bytes. */
+    void flushFrom(long bytes) {
+        requireUsable();
+        try {
+            log.flushFrom(bytes);
+        } catch (IOException | RuntimeException | Error e) {
+            throw failed("writing", e);
+        }
+    }
+
+    /** Index of the last entry in the log, durable or not. */
+    long lastIndex() {
+        return log.summary().lastIndex();
+    }
+
     /**
      * Whether more calls of {@link #sync} would free disk space even if nothing is written. Each call frees only a
      * part.
@@ -234,7 +249,7 @@ public final class RaftStorage implements AutoCloseable {
     }
 
     /** Records the failure, which is final whatever its cause. */
-    private RuntimeException failed(String doing, Throwable cause) {
+    RuntimeException failed(String doing, Throwable cause) {
         failure = cause;
         return switch (cause) {
             case Error e -> throw e;

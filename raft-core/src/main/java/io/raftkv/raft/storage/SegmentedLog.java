@@ -209,6 +209,13 @@ final class SegmentedLog implements AutoCloseable {
         segments.close();
     }
 
+    /** Writes the waiting entries without forcing them, if they have at least this many bytes. */
+    void flushFrom(long bytes) throws IOException {
+        if (staged.bytes() >= bytes) {
+            flush();
+        }
+    }
+
     /** Writes the waiting entries without forcing them. */
     private void flush() throws IOException {
         if (staged.bytes() > 0) {

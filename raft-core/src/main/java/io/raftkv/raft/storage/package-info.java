@@ -132,5 +132,28 @@
  * <p>Finally recovery writes a new last segment with the entries that no durable index covers. These are the entries
  * that a killed process may not have forced, or that a failed force may have lost. In the new file each frame carries
  * the index of the last one as its durable index, because none of them can be read before all are durable.
+ *
+ * <h2>The journal</h2>
+ *
+ * A host of many groups keeps a directory as above for each replica, in {@code replicas/<group>-<server>}, and one
+ * {@link io.raftkv.raft.storage.Journal} for all, in {@code journal/000000000000000001.journal} and so on. A replica's
+ * directory also has the file {@code epoch}: a block of 64 bytes ({@code raftkv-e}, version 1) with group id, server id
+ * and epoch. {@link io.raftkv.raft.storage.JournaledLog} explains it.
+ *
+ * <p>A file of the journal begins with a block of 64 bytes ({@code raftkv-j}, version 1): cluster id, host id, the number
+ * of the file, and the number of the first file that is still needed. Each force adds one record, at the next multiple
+ * of 4096.
+ *
+ * <table>
+ * <caption>A record</caption>
+ * <tr><th>part</th><th>content, with its bytes</th></tr>
+ * <tr><td>head</td><td>CRC32C of the file's number, the record's offset and its batches (4), length of the batches
+ *     (4)</td></tr>
+ * <tr><td>each batch</td><td>group id (8), server id (8), epoch (8), first index (8), number of entries (4)</td></tr>
+ * <tr><td>each entry</td><td>term (8), type (1), proposer (8), proposal (8), length (4), payload</td></tr>
+ * </table>
+ *
+ * <p>Recovery copies the entries to the logs that lack them, forces these, and begins a new file. Only the last record
+ * of the last file may be unreadable. As in a log, damage to that record looks like a torn write.
  */
 package io.raftkv.raft.storage;

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * received the bytes. There the message is decoded and passed to the {@link Transport.Receiver}. See {@link PeerLink}
  * for sending, and {@link MessageDecoder} for received payloads.
  */
-public final class GrpcTransport implements Transport {
+public final class GrpcTransport implements SharedTransport {
 
     private static final long STOP_MILLIS = 300;
 
@@ -37,6 +38,8 @@ public final class GrpcTransport implements Transport {
     private final EventLoops loops;
     private final TransportContext context;
     private final Peers peers;
+    private final FreightCodec codec;
+    private volatile @Nullable Consumer<Freight> freightReceiver;
     private final List<Server> servers = new ArrayList<>();
     private volatile @Nullable IncomingStreams streams;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -68,6 +71,7 @@ public final class GrpcTransport implements Transport {
                 new LogLimiter(System::nanoTime),
                 new AtomicReference<>(Introductions.NONE));
         peers = new Peers(context);
+        codec = new FreightCodec(context.envelopes());
     }
 
     /**
@@ -80,6 +84,15 @@ public final class GrpcTransport implements Transport {
         start(receiver, Introductions.NONE);
     }
 
+    /**
+     * Starts a transport that carries only freight, between the hosts in {@link GrpcTransportConfig#peers}.
+     *
+     * @throws ListenException if this server cannot listen on one of its addresses; the transport is then closed
+     */
+    public void start() {
+        start(Receiver.NONE);
+    }
+
     @Override
     public boolean introduces() {
         return true;
@@ -88,7 +101,7 @@ public final class GrpcTransport implements Transport {
     @Override
     public void start(Receiver receiver, Introductions introductions) {
         context.introductions().set(introductions);
-        var incoming = new IncomingStreams(context, peers, receiver);
+        var incoming = new IncomingStreams(context, peers, receiver, () -> freightReceiver);
         streams = incoming;
         for (var address : config.listenAddresses()) {
             listen(address, incoming);
@@ -116,18 +129,26 @@ public final class GrpcTransport implements Transport {
 
     @Override
     public void send(SnapshotPart part) {
-        var lanes = peers.find(part.to());
-        if (lanes != null) {
-            lanes.send(part);
-        }
+        carry(codec.of(part));
     }
 
     @Override
     public void send(Message message) {
-        var lanes = peers.find(message.to());
+        carry(codec.of(message));
+    }
+
+    @Override
+    public void carry(Freight freight) {
+        var lanes = peers.find(freight.to());
         if (lanes != null) {
-            lanes.send(message);
+            lanes.send(freight);
         }
+    }
+
+    /** {@inheritDoc} The ids of the other groups must differ from {@link GrpcTransportConfig#groupId}. */
+    @Override
+    public void onFreight(Consumer<Freight> receiver) {
+        freightReceiver = receiver;
     }
 
     /**

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,9 +42,16 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
     private final Peers peers;
 
     private final Transport.Receiver receiver;
+    private final Supplier<@Nullable Consumer<Freight>> host;
     private final ConcurrentMap<Key, IncomingStream> streams = new ConcurrentHashMap<>();
 
-    IncomingStreams(TransportContext context, Peers peers, Transport.Receiver receiver) {
+    /** @param host supplies the receiver of other groups' messages, or null while this server hosts none */
+    IncomingStreams(
+            TransportContext context,
+            Peers peers,
+            Transport.Receiver receiver,
+            Supplier<@Nullable Consumer<Freight>> host) {
+        this.host = host;
         this.context = context;
         this.peers = peers;
         this.receiver = receiver;
@@ -119,6 +128,12 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
 
     /** Passes a peer's message on if it is valid. */
     void receive(long peer, Lane lane, RaftProto.Envelope envelope) throws MalformedMessageException {
+        var freightReceiver = host.get();
+        boolean isFreight = envelope.getGroupId() != config.groupId() || envelope.hasHostHeartbeat();
+        if (freightReceiver != null && isFreight && envelope.getClusterId() == config.clusterId()) {
+            freightReceiver.accept(FreightCodec.decode(peer, config.self(), lane, envelope));
+            return;
+        }
         if (envelope.getClusterId() != config.clusterId()
                 || envelope.getGroupId() != config.groupId()
                 || envelope.getFrom() != peer

@@ -113,6 +113,7 @@ final class MessageDecoder {
             case TIMEOUT_NOW -> new TimeoutNow(from, to, started(term));
             case SNAPSHOT_OFFER, SNAPSHOT_CHUNK, SNAPSHOT_PROGRESS, SNAPSHOT_DECLINED ->
                 throw impossible(envelope.getMessageCase() + " on the consensus lane");
+            case HOST_HEARTBEAT -> throw impossible("the heartbeat of a host, but this server hosts no other groups");
             case HELLO -> throw impossible("Hello after the first message of a stream");
             case MESSAGE_NOT_SET -> throw unknownMessage();
         };

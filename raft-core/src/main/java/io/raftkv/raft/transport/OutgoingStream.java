@@ -35,7 +35,7 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     /** Bytes that gRPC may buffer before further messages wait in this transport's queue, where they are counted. */
     private static final int READY_BYTES = 1 << 20;
 
-    private final PeerLink<?> owner;
+    private final PeerLink owner;
 
     /** The connection, if grpc-netty provides it; a {@link SingleCall} has its own. */
     private final @Nullable ManagedChannel channel;
@@ -50,8 +50,7 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
      * @param address an address without a host name
      * @param server the peer's {@code host:port} as configured, which must be in the peer's certificate if TLS is used
      */
-    OutgoingStream(
-            InetSocketAddress address, String server, EventLoop loop, TransportContext context, PeerLink<?> owner) {
+    OutgoingStream(InetSocketAddress address, String server, EventLoop loop, TransportContext context, PeerLink owner) {
         this.owner = owner;
         if (context.http2() == Http2.LEAN) {
             channel = null;

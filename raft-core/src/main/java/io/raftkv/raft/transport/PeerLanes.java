@@ -1,8 +1,6 @@
 package io.raftkv.raft.transport;
 
 import io.netty.util.concurrent.Future;
-import io.raftkv.raft.core.Message;
-import io.raftkv.raft.snapshot.SnapshotPart;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Supplier;
@@ -17,19 +15,18 @@ final class PeerLanes {
     /** How many addresses of a peer are tried in turn. A new address in the configuration replaces them all. */
     private static final int MAX_ADDRESSES = 16;
 
-    private final PeerLink<Message> consensus;
-    private final PeerLink<SnapshotPart> snapshots;
+    private final PeerLink consensus;
+    private final PeerLink snapshots;
     private List<InetSocketAddress> addresses;
 
     /** @param ownAddress where a peer that does not know this server should answer; empty if it should not */
     PeerLanes(long peer, List<InetSocketAddress> addresses, Supplier<String> ownAddress, TransportContext context) {
         this.addresses = addresses;
-        var envelopes = context.envelopes();
         // Both lanes share one thread, and the next peer's lanes use the next one, so the messages are spread evenly.
         var loop = context.loops().next();
         var route = new PeerLink.Route(peer, loop, ownAddress, context);
-        consensus = new PeerLink<>(route, Lane.CONSENSUS, new MessageEncoder(envelopes), () -> true);
-        snapshots = new PeerLink<>(route, Lane.SNAPSHOT, new SnapshotPartEncoder(envelopes), consensus::isConnected);
+        consensus = new PeerLink(route, Lane.CONSENSUS, () -> true);
+        snapshots = new PeerLink(route, Lane.SNAPSHOT, consensus::isConnected);
     }
 
     /** Connects to the peer, or to its new address; see {@link PeerLink#connectTo}. */
@@ -75,14 +72,9 @@ final class PeerLanes {
         snapshots.peerIsUp();
     }
 
-    /** Sends a message or drops it. */
-    void send(Message message) {
-        consensus.send(message);
-    }
-
-    /** Sends a snapshot message or drops it. */
-    void send(SnapshotPart part) {
-        snapshots.send(part);
+    /** Sends freight on its lane, or drops it. */
+    void send(Freight freight) {
+        (freight instanceof Freight.OfSnapshot ? snapshots : consensus).send(freight);
     }
 
     /** The meters of a lane, for both directions. */

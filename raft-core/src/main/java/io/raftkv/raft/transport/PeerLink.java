@@ -38,10 +38,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When the peer's address changes, messages still go to the old address until the new one answers, because an
  * address may be changed before the server has moved.
- *
- * @param <T> the type of messages on this lane
  */
-final class PeerLink<T> {
+final class PeerLink {
 
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
@@ -74,14 +72,14 @@ final class PeerLink<T> {
 
     private final long peer;
     private final Lane lane;
-    private final Encoder<T> encoder;
+    private final FreightCodec encoder;
     private final PeerMeters meters;
     private final LinkLog linkLog;
     private final EventLoop loop;
     private final Supplier<String> ownAddress;
     private final TransportContext context;
 
-    private final SendQueue<T> queue;
+    private final SendQueue<Freight> queue;
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private volatile boolean connected;
@@ -103,10 +101,10 @@ final class PeerLink<T> {
 
     private @Nullable InetSocketAddress lastReached;
     /** @param failureIsNews whether a failed attempt should be logged */
-    PeerLink(Route route, Lane lane, Encoder<T> encoder, BooleanSupplier failureIsNews) {
+    PeerLink(Route route, Lane lane, BooleanSupplier failureIsNews) {
         this.peer = route.peer();
         this.lane = lane;
-        this.encoder = encoder;
+        this.encoder = new FreightCodec(route.context().envelopes());
         this.loop = route.loop();
         this.ownAddress = route.ownAddress();
         this.context = route.context();
@@ -150,7 +148,7 @@ final class PeerLink<T> {
     }
 
     /** Sends a message or drops it. Any thread may call it. */
-    void send(T message) {
+    void send(Freight message) {
         if (!connected) {
             meters.dropped(DropReason.UNCONNECTED);
             return;
@@ -341,7 +339,7 @@ final class PeerLink<T> {
         }
     }
 
-    private void write(OutgoingStream open, T message) {
+    private void write(OutgoingStream open, Freight message) {
         RaftProto.Envelope envelope = encoder.encode(message);
         int bytes = envelope.getSerializedSize();
         int maxBytes = context.config().maxMessageBytes();

@@ -14,6 +14,16 @@ public interface Transport extends AutoCloseable {
 
     /** Handles received messages. Called by any thread, and must not block; it drops messages that it cannot handle. */
     interface Receiver {
+
+        /** Drops every message. */
+        Receiver NONE = new Receiver() {
+            @Override
+            public void receive(Message message) {}
+
+            @Override
+            public void receive(SnapshotPart part) {}
+        };
+
         /** Handles a message. */
         void receive(Message message);
 

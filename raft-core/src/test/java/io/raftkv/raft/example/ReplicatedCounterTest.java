@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The example of the README: it runs, and it is what the README shows. */
+/** The examples of the README: they run, and they are what the README shows. */
 class ReplicatedCounterTest {
 
     private static final int MAX_LINES = 40;
@@ -43,6 +45,26 @@ class ReplicatedCounterTest {
         nodes.forEach(RaftNode::close);
     }
 
+    @Test
+    void twoGroupsInOneProgramCountApartAndGoOnAfterARestart(@TempDir Path directory) throws IOException {
+        var addresses = new TreeMap<Long, InetSocketAddress>();
+        var cluster = new TreeMap<Long, String>();
+        for (long id = 1; id <= 3; id++) {
+            addresses.put(id, freeAddress());
+            cluster.put(id, "127.0.0.1:" + addresses.get(id).getPort());
+        }
+        List<TwoCounters> hosts = new ArrayList<>();
+        addresses.forEach(
+                (id, address) -> hosts.add(TwoCounters.start(id, address, cluster, directory.resolve("n" + id))));
+        add(hosts.get(0).apples(), 40);
+
+        hosts.get(2).stop();
+        hosts.set(2, TwoCounters.start(3, addresses.get(3L), cluster, directory.resolve("n3")));
+        assertThat(add(hosts.get(2).apples(), 2)).isGreaterThanOrEqualTo(42);
+        assertThat(add(hosts.get(2).pears(), 0)).isZero();
+        hosts.forEach(TwoCounters::stop);
+    }
+
     /** Adds, again if the outcome is unknown: so the sum may be larger than what was asked for, never smaller. */
     private static long add(RaftNode<Long> node, long number) {
         var sum = new long[1];
@@ -64,10 +86,11 @@ class ReplicatedCounterTest {
         }
     }
 
-    @Test
-    void theReadmeShowsTheExampleAsItIs() throws IOException {
-        String source = Files.readString(Path.of("src/test/java/io/raftkv/raft/example/ReplicatedCounter.java"));
-        String shown = source.substring(source.indexOf("/** A counter")).strip();
+    @ParameterizedTest
+    @ValueSource(strings = {"ReplicatedCounter", "TwoCounters"})
+    void theReadmeShowsTheExampleAsItIs(String example) throws IOException {
+        String source = Files.readString(Path.of("src/test/java/io/raftkv/raft/example/" + example + ".java"));
+        String shown = source.substring(source.indexOf("/** ")).strip();
         assertThat(shown.lines().count()).isLessThanOrEqualTo(MAX_LINES);
         assertThat(Files.readString(Path.of("README.md"))).contains(shown);
     }

@@ -10,9 +10,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.raftkv.raft.core.Message;
 import io.raftkv.raft.http2.Http2;
-import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.TestServers.Server;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.time.Duration;
@@ -63,13 +61,7 @@ class ChangingPeersTest {
                 new LogLimiter(System::nanoTime),
                 new AtomicReference<>(Transport.Introductions.NONE));
         var peers = new Peers(context);
-        var streams = new IncomingStreams(context, peers, new Transport.Receiver() {
-            @Override
-            public void receive(Message message) {}
-
-            @Override
-            public void receive(SnapshotPart part) {}
-        });
+        var streams = new IncomingStreams(context, peers, Transport.Receiver.NONE, () -> null);
         var service = ServerServiceDefinition.builder(SendMethod.RECEIVER.getServiceName())
                 .addMethod(SendMethod.RECEIVER, streams);
         var listener = NettyServerBuilder.forAddress(servers.address(1))

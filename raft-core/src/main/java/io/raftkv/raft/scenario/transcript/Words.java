@@ -41,6 +41,7 @@ public final class Words {
         return switch (parcel) {
             case Parcel.OfMessage(var message) -> of(message);
             case Parcel.OfSnapshot(var part) -> of(part);
+            case Parcel.OfFreight freight -> freight.toString();
         };
     }
 

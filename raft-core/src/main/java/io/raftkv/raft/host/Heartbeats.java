@@ -1,0 +1,165 @@
+package io.raftkv.raft.host;
+
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.Host;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.transport.Freight;
+import io.raftkv.raft.transport.Freight.Idle;
+import io.raftkv.raft.transport.SharedTransport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The heartbeats between hosts. Each one lists all idle replicas that concern its receiver, not the changes, so a lost
+ * one does no harm. A replica is woken only if what its peers' hosts say about its group changes, or if a host falls
+ * silent or returns.
+ */
+final class Heartbeats implements LoopBody {
+
+    /**
+     * The last heartbeat of another host.
+     *
+     * @param byGroup the elements of {@code idle}
+     * @param isRecent false once this loop has found the host silent
+     */
+    private record Heard(long at, List<Idle> idle, Map<Long, Idle> byGroup, boolean isRecent) {}
+
+    private final HostConfig config;
+    private final Environment environment;
+    private final SharedTransport transport;
+    private final Map<Long, Berth> berths;
+    private final Loop loop;
+
+    /** By host. Changed only under this object's lock. */
+    private final Map<Long, Heard> heard = new ConcurrentSkipListMap<>();
+
+    private volatile boolean isOutdated;
+
+    /** What this host says, by receiver. This and the next field belong to the loop. */
+    private SortedMap<Long, List<Idle>> outgoing = new TreeMap<>();
+
+    private long nextBeat = Long.MIN_VALUE;
+
+    /** @param berths the running replicas, by group; kept up to date by the caller */
+    Heartbeats(HostConfig config, Environment environment, SharedTransport transport, Map<Long, Berth> berths) {
+        this.config = config;
+        this.environment = environment;
+        this.transport = transport;
+        this.berths = berths;
+        // Named like the consensus loops, to share their threads: if those are stuck, this host must fall silent.
+        this.loop = environment.newLoop("raft-consensus", this);
+    }
+
+    Loop loop() {
+        return loop;
+    }
+
+    /** A replica has become idle or busy. The next heartbeats will say so. Any thread may call it. */
+    void update() {
+        isOutdated = true;
+    }
+
+    /** A replica has come or gone, or has other peers. Any thread may call it. */
+    void updateReceivers() {
+        update();
+        loop.wake();
+    }
+
+    /** See {@link Host#recentHeartbeat}. */
+    Host.@Nullable Heartbeat recent(long host, long group) {
+        Heard last = heard.get(host);
+        return last == null || !last.isRecent()
+                ? null
+                : new Host.Heartbeat(last.byGroup().get(group));
+    }
+
+    /** See {@link Host#lastHeard}. */
+    long lastHeard(long host) {
+        Heard last = heard.get(host);
+        return last == null ? Long.MIN_VALUE : last.at();
+    }
+
+    /** Handles the heartbeat of another host. Any thread may call it. */
+    synchronized void receive(Freight.Heartbeat heartbeat) {
+        long now = environment.nanoTime();
+        Heard before = heard.get(heartbeat.from());
+        if (before != null && before.isRecent() && before.idle().equals(heartbeat.idle())) {
+            heard.put(heartbeat.from(), new Heard(now, before.idle(), before.byGroup(), true));
+            return;
+        }
+        var byGroup = new HashMap<Long, Idle>();
+        heartbeat.idle().forEach(idle -> byGroup.put(idle.group(), idle));
+        heard.put(heartbeat.from(), new Heard(now, heartbeat.idle(), byGroup, true));
+        berths.forEach((group, berth) -> {
+            if (before == null
+                    || !before.isRecent()
+                    || !Objects.equals(before.byGroup().get(group), byGroup.get(group))) {
+                berth.heartbeatsChanged(heartbeat.from());
+            }
+        });
+        if (before == null
+                || !before.isRecent()
+                || before.idle().isEmpty() != heartbeat.idle().isEmpty()) {
+            updateReceivers();
+        }
+    }
+
+    @Override
+    public long run(long now) {
+        boolean hearsAny = noticeSilence(now);
+        if (isOutdated) {
+            isOutdated = false;
+            outgoing = compose();
+        }
+        if (now >= nextBeat) {
+            nextBeat = now + config.heartbeatInterval().toNanos();
+            outgoing.forEach((host, idle) -> transport.carry(new Freight.Heartbeat(config.self(), host, idle)));
+        }
+        return hearsAny || !outgoing.isEmpty() ? nextBeat : WHEN_WOKEN;
+    }
+
+    /** Returns whether any host is not silent. */
+    private synchronized boolean noticeSilence(long now) {
+        boolean hearsAny = false;
+        for (var entry : heard.entrySet()) {
+            Heard last = entry.getValue();
+            if (last.isRecent() && now - last.at() >= config.electionTimeout().toNanos() / 2) {
+                heard.put(entry.getKey(), new Heard(last.at(), List.of(), Map.of(), false));
+                berths.values().forEach(berth -> berth.heartbeatsChanged(entry.getKey()));
+                update();
+            } else {
+                hearsAny |= last.isRecent();
+            }
+        }
+        return hearsAny;
+    }
+
+    private SortedMap<Long, List<Idle>> compose() {
+        var byHost = new TreeMap<Long, List<Idle>>();
+        // A replica that was just added does not know its peers. Its leader would rest if this host seemed to be
+        // silent.
+        heard.forEach((host, last) -> {
+            if (!last.idle().isEmpty()) {
+                byHost.put(host, new ArrayList<>());
+            }
+        });
+        for (Berth berth : berths.values()) {
+            Idle idle = berth.idle();
+            for (long host : berth.hostsOfPeers()) {
+                var list = byHost.computeIfAbsent(host, any -> new ArrayList<>());
+                if (idle != null) {
+                    list.add(idle);
+                }
+            }
+        }
+        return byHost;
+    }
+}

@@ -1,0 +1,283 @@
+package io.raftkv.raft.host;
+
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.Host;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.Journal;
+import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.transport.Freight;
+import io.raftkv.raft.transport.SharedTransport;
+import io.raftkv.raft.transport.Transport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.random.RandomGenerator;
+
+/**
+ * Runs replicas of many Raft groups in one process, at most one of each group. They share the connections of one
+ * transport, the forces of one journal, and one heartbeat to each other host. An idle group runs no code at all.
+ *
+ * <pre>{@code
+ * host.create(replica); // once
+ * var environment = host.environmentOf(replica);
+ * var node = RaftNode.start(config, environment, stateMachine, registry);
+ * }</pre>
+ *
+ * <p>In the configuration of a group, the address of each server is {@link #addressOf the address of its host}.
+ *
+ * <p>Any thread may call any method, but only one at a time for the same group. Methods that use the disk block, and
+ * throw {@link StorageException} if it fails.
+ */
+public final class RaftHost implements AutoCloseable {
+
+    private static final String ADDRESS_PREFIX = "host-";
+
+    private final Environment environment;
+    private final AutoCloseable lock;
+    private final ReplicaDirectories directories;
+    private final Map<Long, Berth> berths = new ConcurrentHashMap<>();
+    private final Berth.Shared shared;
+    private final SplittableRandom seeds;
+    private final CompletableFuture<Void> failure = new CompletableFuture<>();
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private RaftHost(
+            HostConfig config, Environment environment, SharedTransport transport, Disk disk, AutoCloseable lock)
+            throws IOException {
+        this.environment = environment;
+        this.lock = lock;
+        this.directories = new ReplicaDirectories(disk, config.clusterId());
+        this.seeds = new SplittableRandom(environment.random().nextLong());
+        if (!Journal.exists(disk) && !directories.list().isEmpty()) {
+            throw StorageException.lostData("data directory " + disk.describe()
+                    + " has replicas but no journal, which may have had their latest entries");
+        }
+        var owner = new Identity(config.clusterId(), config.self());
+        var journal = Journal.open(disk, owner, config.journal(), directories::recover);
+        this.shared = new Berth.Shared(
+                config.self(),
+                transport,
+                berths,
+                new Heartbeats(config, environment, transport, berths),
+                new GroupCommit(journal, environment, this::fail),
+                this::fail);
+    }
+
+    /**
+     * Locks a directory, and copies the entries that a crash has left only in the journal to the logs of their replicas.
+     * Starts no replica.
+     *
+     * @param environment provides time, loops and a {@link SharedTransport}, which the caller must start and close. A node
+     *     of the transport's own group may use this environment, too
+     * @param disk the host's directory
+     * @throws StorageException if the directory is damaged, in use, or belongs to another host
+     * @throws IllegalArgumentException if the transport cannot be shared
+     */
+    public static RaftHost open(HostConfig config, Environment environment, Disk disk) {
+        if (!(environment.transport() instanceof SharedTransport transport)) {
+            throw new IllegalArgumentException("a host needs a SharedTransport, such as GrpcTransport");
+        }
+        RaftHost host = using(disk, () -> {
+            var lock = disk.lock();
+            try {
+                return new RaftHost(config, environment, transport, disk, lock);
+            } catch (IOException | RuntimeException | Error e) {
+                release(lock);
+                throw e;
+            }
+        });
+        host.shared.groupCommit().start();
+        host.shared.heartbeats().loop().start();
+        transport.onFreight(host::receive);
+        return host;
+    }
+
+    /** The address of the replicas on a host, for configurations and membership changes. */
+    public static String addressOf(long host) {
+        return ADDRESS_PREFIX + Long.toHexString(host);
+    }
+
+    /**
+     * The id of the host with this {@linkplain #addressOf address}.
+     *
+     * @throws IllegalArgumentException if it is not the address of a host
+     */
+    public static long hostAt(String address) {
+        if (!address.matches(ADDRESS_PREFIX + "[0-9a-f]{1,16}")) {
+            throw new IllegalArgumentException(
+                    "'" + address + "' is not the address of a host; see RaftHost.addressOf");
+        }
+        return Long.parseUnsignedLong(address.substring(ADDRESS_PREFIX.length()), 16);
+    }
+
+    /** The replicas that have a directory here, including those whose creation or deletion was interrupted. */
+    public List<Replica> replicas() {
+        return using(directories.disk(), directories::list);
+    }
+
+    /** Whether a replica was created here and has not been deleted. */
+    public boolean has(Replica replica) {
+        return using(directories.disk(), () -> directories.has(replica));
+    }
+
+    /**
+     * Creates the empty storage of a replica, durably, unless this host {@linkplain #has has} it.
+     *
+     * <p>The caller must know that this replica has never run. One that has lost its data would have forgotten its votes
+     * and entries (known bug wiped-voter); replace it by a replica with a new id.
+     */
+    public void create(Replica replica) {
+        using(directories.disk(), () -> {
+            directories.create(replica);
+            return replica;
+        });
+    }
+
+    /**
+     * The environment for one start of a replica's node. Its disk is the replica's directory, in which the state machine
+     * may keep its files.
+     *
+     * @throws IllegalStateException if the replica was not {@linkplain #create created}, or a replica of its group runs
+     */
+    public Environment environmentOf(Replica replica) {
+        if (!has(replica) || berths.containsKey(replica.group())) {
+            throw new IllegalStateException("cannot start replica " + replica + ": "
+                    + (has(replica) ? "a replica of its group runs on this host" : "it was not created on this host"));
+        }
+        synchronized (seeds) {
+            return new Hosted(environment, seeds.split(), directories.diskOf(replica), new Berth(replica, shared));
+        }
+    }
+
+    /**
+     * Deletes the directory of a replica, if there is one.
+     *
+     * @throws IllegalStateException if its node has not been closed
+     */
+    public void delete(Replica replica) {
+        Berth berth = berths.get(replica.group());
+        if (berth != null && berth.replica().equals(replica)) {
+            throw new IllegalStateException(
+                    "cannot delete replica " + replica + " while it runs; close its node first");
+        }
+        using(directories.disk(), () -> {
+            directories.delete(replica);
+            return replica;
+        });
+    }
+
+    /**
+     * Completes exceptionally when the journal or the log of a replica cannot be written. The process should then end; its
+     * next start recovers all that was acknowledged. Dependent actions must not block.
+     */
+    public CompletionStage<Void> failure() {
+        return failure;
+    }
+
+    private void fail(Throwable cause) {
+        failure.completeExceptionally(cause instanceof IOException e ? unusable(directories.disk(), e) : cause);
+    }
+
+    private void receive(Freight freight) {
+        switch (freight) {
+            case Freight.Heartbeat heartbeat -> shared.heartbeats().receive(heartbeat);
+            case Freight.OfMessage(long from, long to, long group, var message) -> {
+                Berth berth = berths.get(group);
+                if (berth != null) {
+                    berth.receive(from, message);
+                }
+            }
+            case Freight.OfSnapshot(long from, long to, long group, var part) -> {
+                Berth berth = berths.get(group);
+                if (berth != null) {
+                    berth.receive(from, part);
+                }
+            }
+        }
+    }
+
+    /** Stops the heartbeats and the journal, and releases the directory. Close the nodes first. */
+    @Override
+    public void close() {
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        shared.transport().onFreight(dropped -> {});
+        shared.heartbeats().loop().close();
+        try {
+            shared.groupCommit().close();
+        } catch (IOException e) {
+            throw unusable(directories.disk(), e);
+        } finally {
+            release(lock);
+        }
+    }
+
+    @FunctionalInterface
+    private interface DiskWork<T> {
+        T run() throws IOException;
+    }
+
+    private static <T> T using(Disk disk, DiskWork<T> work) {
+        try {
+            return work.run();
+        } catch (IOException e) {
+            throw unusable(disk, e);
+        }
+    }
+
+    private static StorageException unusable(Disk disk, IOException cause) {
+        return new StorageException(
+                "data directory " + disk.describe() + " cannot be used: " + FileTrouble.reason(cause)
+                        + ". Repair the disk or free some space, then restart this server",
+                cause);
+    }
+
+    private static void release(AutoCloseable lock) {
+        try {
+            lock.close();
+        } catch (Exception e) {
+            throw new StorageException("releasing the lock of a data directory failed: " + e, e);
+        }
+    }
+
+    /** The environment of a replica: that of the host, with its own directory and random numbers. */
+    private record Hosted(Environment shared, RandomGenerator random, Disk disk, Berth berth) implements Environment {
+
+        @Override
+        public long nanoTime() {
+            return shared.nanoTime();
+        }
+
+        @Override
+        public Duration headStart() {
+            return shared.headStart();
+        }
+
+        @Override
+        public Transport transport() {
+            return berth;
+        }
+
+        @Override
+        public Host host() {
+            return berth;
+        }
+
+        @Override
+        public Loop newLoop(String name, LoopBody body) {
+            return shared.newLoop(name, body);
+        }
+    }
+}

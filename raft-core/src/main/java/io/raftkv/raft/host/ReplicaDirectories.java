@@ -1,0 +1,86 @@
+package io.raftkv.raft.host;
+
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.Journal;
+import io.raftkv.raft.storage.JournaledLog;
+import io.raftkv.raft.storage.RaftStorage;
+import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageOptions;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The directories of a host's replicas. */
+record ReplicaDirectories(Disk disk, long clusterId) {
+
+    private static final String PARENT = "replicas";
+    private static final Pattern NAME = Pattern.compile("([1-9a-f][0-9a-f]{0,15})-([1-9a-f][0-9a-f]{0,15})");
+
+    /** All replicas with a directory, complete or not. */
+    List<Replica> list() throws IOException {
+        var replicas = new ArrayList<Replica>();
+        for (String name : disk.list(PARENT)) {
+            var ids = NAME.matcher(name);
+            if (ids.matches()) {
+                replicas.add(new Replica(
+                        Long.parseUnsignedLong(ids.group(1), 16), Long.parseUnsignedLong(ids.group(2), 16)));
+            }
+        }
+        return replicas;
+    }
+
+    Disk diskOf(Replica replica) {
+        return disk.within(pathOf(replica));
+    }
+
+    boolean has(Replica replica) throws IOException {
+        return JournaledLog.exists(diskOf(replica));
+    }
+
+    void create(Replica replica) throws IOException {
+        if (!has(replica)) {
+            deleteTree(pathOf(replica));
+            disk.createDirectory(pathOf(replica));
+            JournaledLog.create(diskOf(replica), clusterId, replica);
+        }
+    }
+
+    void delete(Replica replica) throws IOException {
+        JournaledLog.giveUp(diskOf(replica));
+        deleteTree(pathOf(replica));
+    }
+
+    private void deleteTree(String path) throws IOException {
+        for (String name : disk.list(path)) {
+            deleteTree(path + "/" + name);
+        }
+        disk.delete(path);
+    }
+
+    /** Copies batches of the journal to the logs that have lost them; durable on return. */
+    void recover(List<Journal.Batch> batches) throws IOException {
+        var byReplica = batches.stream()
+                .collect(Collectors.groupingBy(Journal.Batch::replica, LinkedHashMap::new, Collectors.toList()));
+        for (var its : byReplica.entrySet()) {
+            if (has(its.getKey())) {
+                recover(its.getKey(), its.getValue());
+            }
+        }
+    }
+
+    private void recover(Replica replica, List<Journal.Batch> batches) {
+        var identity = new Identity(clusterId, replica.server());
+        var withoutPreallocation = new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1);
+        try (var storage = RaftStorage.open(diskOf(replica), identity, withoutPreallocation)) {
+            JournaledLog.open(diskOf(replica), storage).recover(batches);
+        }
+    }
+
+    private static String pathOf(Replica replica) {
+        return PARENT + "/" + replica;
+    }
+}

@@ -1,0 +1,112 @@
+package io.raftkv.raft.storage;
+
+import io.raftkv.raft.core.LogEntry;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Makes the new entries of many logs durable with one force; see {@link JournaledLog}. It is read only after a crash.
+ * The package description has its format.
+ *
+ * <p>Used by one thread at a time. After a method has thrown, the journal must only be closed.
+ */
+public final class Journal implements AutoCloseable {
+
+    /**
+     * New entries of one log, without a gap.
+     *
+     * @param epoch the epoch of that log when they were appended
+     */
+    public record Batch(Replica replica, long epoch, List<LogEntry> entries) {}
+
+    /** Receives what the journal contains when it is opened. */
+    @FunctionalInterface
+    public interface Recovery {
+        /** Must make these batches durable elsewhere. Called for each file, in order. */
+        void recover(List<Batch> batches) throws IOException;
+    }
+
+    private final Disk disk;
+    private final Identity owner;
+    private final StorageOptions options;
+    private JournalFile current;
+
+    private Journal(Disk disk, Identity owner, StorageOptions options, JournalFile current) {
+        this.disk = disk;
+        this.owner = owner;
+        this.options = options;
+        this.current = current;
+    }
+
+    /** Whether this disk has a journal. */
+    public static boolean exists(Disk disk) throws IOException {
+        return !JournalFile.list(disk).isEmpty();
+    }
+
+    /**
+     * Recovers the journal, or creates it, and leaves it empty.
+     *
+     * @param options the size at which a file {@linkplain #isFull is full}, and the steps in which it grows
+     * @throws StorageException if a file is damaged, missing, or belongs to another host
+     */
+    public static Journal open(Disk disk, Identity owner, StorageOptions options, Recovery recovery)
+            throws IOException {
+        disk.createDirectory(JournalFile.DIRECTORY);
+        NewFile.deleteLeftovers(disk, JournalFile.DIRECTORY);
+        List<Long> numbers = JournalFile.list(disk);
+        long last = numbers.isEmpty() ? 0 : numbers.getLast();
+        if (last > 0) {
+            for (long number = JournalFile.firstNeeded(disk, owner, last); number <= last; number++) {
+                recovery.recover(JournalFile.read(disk, owner, number, number == last));
+            }
+        }
+        var journal = new Journal(disk, owner, options, JournalFile.create(disk, owner, last + 1, last + 1));
+        try {
+            journal.deleteBefore(last + 1);
+        } catch (IOException e) {
+            journal.close();
+            throw e;
+        }
+        return journal;
+    }
+
+    /** Writes these batches with one force; durable on return. There must be at least one, and each needs an entry. */
+    public void append(List<Batch> batches) throws IOException {
+        current.append(batches, options.preallocationStepBytes());
+    }
+
+    /** Whether it is time for a {@linkplain #beginCheckpoint checkpoint}. */
+    public boolean isFull() {
+        return current.bytes() >= options.segmentBytes();
+    }
+
+    /** Continues in a new file. The logs that have entries in the older ones should now be forced. */
+    public void beginCheckpoint() throws IOException {
+        continueWith(current.firstNeeded());
+    }
+
+    /** Deletes the files from before {@link #beginCheckpoint}. All their entries must be durable elsewhere. */
+    public void endCheckpoint() throws IOException {
+        long firstNeeded = current.number();
+        continueWith(firstNeeded); // first, so that recovery can tell a deleted file from a lost one
+        deleteBefore(firstNeeded);
+    }
+
+    private void continueWith(long firstNeeded) throws IOException {
+        current.close();
+        current = JournalFile.create(disk, owner, current.number() + 1, firstNeeded);
+    }
+
+    private void deleteBefore(long firstNeeded) throws IOException {
+        for (long number : JournalFile.list(disk)) {
+            if (number < firstNeeded) {
+                JournalFile.delete(disk, number);
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        current.close();
+    }
+}

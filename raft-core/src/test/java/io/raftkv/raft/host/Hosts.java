@@ -1,0 +1,186 @@
+package io.raftkv.raft.host;
+
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.sim.Guarantees;
+import io.raftkv.raft.sim.SimulatedCluster;
+import io.raftkv.raft.sim.Simulation;
+import io.raftkv.raft.sim.Trace;
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageOptions;
+import io.raftkv.raft.transport.Transport;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+
+/** Simulated hosts. Groups have ids from 2, and each has a counter on the hosts 1 to 3. */
+final class Hosts {
+    private static final long CLUSTER = 0xC0;
+
+    final Simulation simulation;
+    final SimulatedCluster<Long> machines;
+    final List<Long> groups;
+
+    /** How often the loops of replicas have run. */
+    long turns;
+
+    private final Map<Long, RaftHost> hosts = new HashMap<>();
+    private final Map<Replica, RaftNode<Long>> nodes = new LinkedHashMap<>();
+    private final Map<Long, Guarantees> guarantees = new HashMap<>();
+
+    Hosts(long seed, int machineCount, int groupCount) {
+        simulation = new Simulation(seed);
+        machines = new SimulatedCluster<>(
+                simulation, machineCount, new Trace(0), (id, disk) -> new InMemoryStateMachine<>(disk, new Counter()));
+        groups = LongStream.range(2, 2 + groupCount).boxed().toList();
+        machines.ids().forEach(this::open);
+    }
+
+    /** The id of a group's server on a host. */
+    static long serverOn(long host) {
+        return 100 + host;
+    }
+
+    static long hostOf(long server) {
+        return server - 100;
+    }
+
+    private void open(long id) {
+        var config = HostConfig.of(CLUSTER, id).withJournal(new StorageOptions(64 << 10, 16 << 10));
+        var host = RaftHost.open(
+                config, machines.environment(id), machines.disk(id).within("host"));
+        hosts.put(id, host);
+        if (id <= 3) {
+            var members = new TreeMap<Long, String>();
+            LongStream.rangeClosed(1, 3).forEach(each -> members.put(serverOn(each), RaftHost.addressOf(each)));
+            groups.forEach(group -> start(group, id, Configuration.of(members)));
+        }
+    }
+
+    void start(long group, long host, Configuration members) {
+        var replica = new Replica(group, serverOn(host));
+        host(host).create(replica);
+        var environment = new Watched(host(host).environmentOf(replica), replica, this);
+        var config = RaftNodeConfig.of(
+                        CLUSTER, RaftConfig.of(replica.server(), members).withRetainedEntries(5))
+                .withStorage(new StorageOptions(16 << 10, 1))
+                .withPersistEvery(new RaftNodeConfig.PersistEvery(40, 1 << 20));
+        guaranteesOf(group).restarted(replica.server());
+        var counter = new InMemoryStateMachine<>(environment.disk(), new Counter());
+        nodes.put(replica, RaftNode.start(config, environment, counter, new CompositeMeterRegistry()));
+    }
+
+    private Guarantees guaranteesOf(long group) {
+        return guarantees.computeIfAbsent(group, any -> new Guarantees());
+    }
+
+    RaftHost host(long id) {
+        return hosts.get(id);
+    }
+
+    RaftNode<Long> node(long group, long host) {
+        return nodes.get(new Replica(group, serverOn(host)));
+    }
+
+    void restart(long id) {
+        if (!machines.isRunning(id)) {
+            machines.restart(id);
+            open(id);
+        }
+    }
+
+    /** The host of a group's leader, as the replica on {@code host} knows it. */
+    long leaderOf(long group, long host) {
+        return hostOf(node(group, host).status().leader());
+    }
+
+    CompletableFuture<Long> add(long group, long host, long number) {
+        return node(group, host).propose(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
+    }
+
+    /** The result of a request; null if it has failed. */
+    <T> T await(CompletableFuture<T> answer) {
+        simulation.runUntil(answer::isDone, Duration.ofMinutes(1));
+        return answer.exceptionally(failure -> null).getNow(null);
+    }
+
+    void runFor(int seconds) {
+        simulation.runFor(Duration.ofSeconds(seconds));
+    }
+
+    /** Counts the turns of a replica, and checks the guarantees of its group after each. */
+    private record Watched(Environment real, Replica replica, Hosts hosts) implements Environment {
+        @Override
+        public long nanoTime() {
+            return real.nanoTime();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return real.random();
+        }
+
+        @Override
+        public Disk disk() {
+            return real.disk();
+        }
+
+        @Override
+        public Transport transport() {
+            return real.transport();
+        }
+
+        @Override
+        public io.raftkv.raft.node.Host host() {
+            return real.host();
+        }
+
+        @Override
+        public Loop newLoop(String name, LoopBody body) {
+            return real.newLoop(name, now -> {
+                long next = body.run(now);
+                hosts.turns++;
+                RaftNode<Long> node = hosts.nodes.get(replica);
+                hosts.guaranteesOf(replica.group()).check(node.raft());
+                return next;
+            });
+        }
+    }
+
+    private static final class Counter implements InMemoryStateMachine.State<Long> {
+        private long value;
+
+        @Override
+        public Long apply(ByteBuffer command) {
+            return value += command.getLong();
+        }
+
+        @Override
+        public void save(DataOutput out) throws IOException {
+            out.writeLong(value);
+        }
+
+        @Override
+        public void load(DataInput in) throws IOException {
+            value = in.readLong();
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.raftkv.raft.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.sim.Link;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class RestingGroupsTest {
+    private static final long GROUP = 2;
+    private static final List<Link> LINKS =
+            List.of(new Link(1, 2), new Link(2, 1), new Link(1, 3), new Link(3, 1), new Link(2, 3), new Link(3, 2));
+
+    private static Hosts resting(long seed, int machines, int groups) {
+        var hosts = new Hosts(seed, machines, groups);
+        hosts.runFor(8);
+        assertRests(hosts);
+        return hosts;
+    }
+
+    private static void assertRests(Hosts hosts) {
+        long before = hosts.turns;
+        hosts.runFor(5);
+        assertThat(hosts.turns - before).as("turns of the replicas' loops").isZero();
+    }
+
+    private static long followerOf(Hosts hosts) {
+        return hosts.leaderOf(GROUP, 1) % 3 + 1;
+    }
+
+    @Test
+    void idleGroupsRunNoLoopAndKeepTheirLeadersWhenWorkArrives() {
+        var hosts = resting(1, 3, 10);
+        var terms =
+                hosts.groups.stream().map(group -> hosts.node(group, 1).term()).toList();
+        hosts.runFor(60);
+
+        for (long group : hosts.groups) {
+            var answers = LongStream.rangeClosed(1, 3)
+                    .mapToObj(host -> hosts.add(group, host, 1))
+                    .toList();
+            assertThat(answers.stream().map(hosts::await)).containsExactlyInAnyOrder(1L, 2L, 3L);
+        }
+
+        hosts.runFor(3);
+        assertRests(hosts);
+        assertThat(hosts.groups.stream().map(group -> hosts.node(group, 1).term()))
+                .isEqualTo(terms);
+    }
+
+    @Test
+    void groupWhoseLeaderCrashesElectsAnotherAsSoonAsWithoutRestAndRestsAgain() {
+        var hosts = resting(2, 3, 1);
+        long leader = hosts.leaderOf(GROUP, 1);
+        long follower = followerOf(hosts);
+
+        hosts.machines.crash(leader);
+        hosts.simulation.runFor(Duration.ofMillis(2_200));
+
+        assertThat(hosts.leaderOf(GROUP, follower)).isBetween(1L, 3L).isNotEqualTo(leader);
+        hosts.runFor(3);
+        assertRests(hosts);
+    }
+
+    @Test
+    void followersNoticeThatTheirLeaderHasStoppedAlthoughItsHostGoesOn() {
+        var hosts = resting(3, 3, 2);
+        long leader = hosts.leaderOf(GROUP, 1);
+        long follower = followerOf(hosts);
+
+        hosts.node(GROUP, leader).close();
+        hosts.runFor(4);
+
+        assertThat(hosts.leaderOf(GROUP, follower)).isBetween(1L, 3L).isNotEqualTo(leader);
+    }
+
+    static IntStream setsOfLinks() {
+        return IntStream.range(1, 1 << LINKS.size());
+    }
+
+    /** No request wakes the group here. */
+    @ParameterizedTest
+    @MethodSource("setsOfLinks")
+    void restingGroupHasALeaderIfAndOnlyIfAMajorityIsConnected(int cutLinks) {
+        var hosts = resting(cutLinks, 3, 1);
+        var cut = new ArrayList<Link>();
+        IntStream.range(0, LINKS.size()).filter(i -> (cutLinks >> i & 1) == 1).forEach(i -> cut.add(LINKS.get(i)));
+        var connected = LINKS.stream()
+                .filter(link -> !cut.contains(link) && !cut.contains(new Link(link.to(), link.from())))
+                .map(Link::from)
+                .toList();
+
+        hosts.machines.network().cut(cut);
+        hosts.runFor(10);
+
+        var leaders = LongStream.rangeClosed(1, 3)
+                .filter(host -> hosts.node(GROUP, host).raft().isLeader())
+                .boxed()
+                .toList();
+        assertThat(leaders).hasSize(connected.isEmpty() ? 0 : 1).isSubsetOf(connected);
+    }
+
+    @Test
+    void restingLeaderThatIsCutOffServesNoRead() {
+        var hosts = resting(4, 3, 1);
+        long leader = hosts.leaderOf(GROUP, 1);
+
+        hosts.machines.network().unplug(leader);
+
+        assertThat(hosts.await(hosts.node(GROUP, leader).read())).isNull();
+    }
+
+    @Test
+    void followerThatReturnsCatchesUpWithARestingGroup() {
+        var hosts = resting(5, 3, 1);
+        long follower = followerOf(hosts);
+        long leader = hosts.leaderOf(GROUP, 1);
+        hosts.machines.crash(follower);
+        hosts.await(hosts.add(GROUP, leader, 1));
+        hosts.runFor(3);
+        assertRests(hosts);
+
+        hosts.restart(follower);
+        hosts.runFor(3);
+
+        assertThat(hosts.node(GROUP, follower).status().appliedIndex())
+                .isEqualTo(hosts.node(GROUP, leader).status().appliedIndex());
+        assertRests(hosts);
+    }
+
+    @Test
+    void learnerThatStartsLateOnAnEmptyHostReceivesTheLog() {
+        var hosts = resting(6, 4, 1);
+        var learner = new MembershipChange.Step.AddLearner(Hosts.serverOn(4), RaftHost.addressOf(4));
+        assertThat(hosts.await(hosts.node(GROUP, 1).changeMembers(MembershipChange.of(learner))))
+                .isNotNull();
+        hosts.runFor(10);
+
+        hosts.start(GROUP, 4, Configuration.NONE);
+        hosts.runFor(3);
+
+        assertThat(hosts.node(GROUP, 4).status().appliedIndex())
+                .isEqualTo(hosts.node(GROUP, 1).status().appliedIndex());
+        assertRests(hosts);
+    }
+
+    @Test
+    void groupAcceptsWritesAgainWhenItsDiskHasRoom() {
+        var hosts = resting(7, 3, 1);
+        long follower = followerOf(hosts);
+        hosts.machines.disk(follower).leaveRoomFor(8 << 20);
+        hosts.await(hosts.add(GROUP, follower, 1));
+        hosts.runFor(10);
+        assertThat(hosts.await(hosts.add(GROUP, follower, 1))).isNull();
+
+        hosts.machines.disk(follower).repair();
+        hosts.runFor(3);
+
+        assertThat(hosts.await(hosts.add(GROUP, follower, 1))).isNotNull();
+    }
+}
