@@ -5,13 +5,15 @@ import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Changes the Raft configuration. Waits while another change is in progress, and finds out the outcome of a change
  * whose leader was lost, for example because the change removed the leader.
  */
-record ConfigurationChange(RaftNode<?> node) {
+record ConfigurationChange(RaftNode<?> node, Function<Duration, CompletableFuture<Void>> timer) {
 
     /** With pauses of 100 ms, about as long as a request may take. */
     private static final int ATTEMPTS = 60;
@@ -37,7 +39,7 @@ record ConfigurationChange(RaftNode<?> node) {
                     CompletableFuture.failedFuture(new MemberException(ifImpossible));
                 case RaftException.ChangeRefused refused
                 when passes(refused.refusal()) && attemptsLeft > 1 ->
-                    Pause.of(Pause.RETRY).thenCompose(paused -> attempt(change, ifImpossible, attemptsLeft - 1));
+                    timer.apply(Pause.RETRY).thenCompose(paused -> attempt(change, ifImpossible, attemptsLeft - 1));
                 case RaftException.OutcomeUnknown unknown ->
                     findOut(change, attemptsLeft)
                             .exceptionallyCompose(noAnswer -> CompletableFuture.failedFuture(unknown));
@@ -61,7 +63,7 @@ record ConfigurationChange(RaftNode<?> node) {
      * @return the resulting configuration; fails if the change did not take effect, or not in time
      */
     private CompletableFuture<Configuration> findOut(MembershipChange change, int attemptsLeft) {
-        return Pause.of(Pause.RETRY)
+        return timer.apply(Pause.RETRY)
                 .thenCompose(paused -> isMadeHere(change)
                         ? CompletableFuture.completedFuture(node.status().configuration())
                         : node.read().thenCompose(index -> findOutAsOf(index, change, attemptsLeft)));

@@ -80,7 +80,7 @@ public record MemberChanges(
             roster.require(id);
             requireAnotherVoter(roster, id);
             return store.retire(id)
-                    .thenCompose(retired -> Pause.of(NOTICE))
+                    .thenCompose(retired -> directory.timer().apply(NOTICE))
                     .thenCompose(noticed -> make(change(new Step.Remove(id)), MemberError.NOT_FOUND));
         });
     }
@@ -167,7 +167,9 @@ public record MemberChanges(
     }
 
     private CompletableFuture<Roster> make(MembershipChange change, MemberError ifImpossible) {
-        return new ConfigurationChange(node).make(change, ifImpossible).thenCompose(directory::after);
+        return new ConfigurationChange(node, directory.timer())
+                .make(change, ifImpossible)
+                .thenCompose(directory::after);
     }
 
     /** The last voter cannot be removed, because the cluster could not commit anything without it. */

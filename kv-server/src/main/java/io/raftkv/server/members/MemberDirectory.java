@@ -3,15 +3,27 @@ package io.raftkv.server.members;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.kv.ReplicatedStore;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Provides the list of members. Safe for use by any thread; nothing blocks.
  *
  * @param founderNames the known names of the members that formed the cluster
+ * @param timer completes after a time, without blocking a thread. {@link MemberChanges} uses it, too
  */
-public record MemberDirectory(RaftNode<?> node, ReplicatedStore store, Map<Long, String> founderNames) {
+public record MemberDirectory(
+        RaftNode<?> node,
+        ReplicatedStore store,
+        Map<Long, String> founderNames,
+        Function<Duration, CompletableFuture<Void>> timer) {
+
+    /** Creates a directory that waits in real time. */
+    public MemberDirectory(RaftNode<?> node, ReplicatedStore store, Map<Long, String> founderNames) {
+        this(node, store, founderNames, Pause::of);
+    }
 
     /** The members according to everything committed before this call. Fails like {@link RaftNode#read()}. */
     public CompletableFuture<Roster> latest() {
@@ -42,6 +54,6 @@ public record MemberDirectory(RaftNode<?> node, ReplicatedStore store, Map<Long,
     private CompletableFuture<Void> awaitShown(long index) {
         return node.status().commitIndex() >= index
                 ? CompletableFuture.completedFuture(null)
-                : Pause.of(Pause.RETRY).thenCompose(paused -> awaitShown(index));
+                : timer.apply(Pause.RETRY).thenCompose(paused -> awaitShown(index));
     }
 }
