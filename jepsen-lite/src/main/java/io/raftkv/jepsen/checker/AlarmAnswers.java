@@ -118,24 +118,27 @@ final class AlarmAnswers {
     }
 
     private @Nullable Contradiction ofRefusal(EtcdCall call, String kind) {
+        boolean isOfSpace = kind.equals(NOSPACE);
         // A session repeats its first answer. Hashes and compactions need room on the disk.
-        if (call.isInSession() || call.is("HashKV") || call.is("Compact") || diskFullAt < call.end()) {
+        if (call.isInSession() || call.is("HashKV") || call.is("Compact") || (isOfSpace && diskFullAt < call.end())) {
             return null;
         }
         String refused = "is refused with \"" + call.error() + "\", although ";
         boolean isPossible = alarms.entrySet().stream()
                 .anyMatch(alarm ->
                         alarm.getKey().kind.equals(kind) && alarm.getValue().isPossibleDuring(call));
-        if (kind.equals(NOSPACE) && !stops(kind, call)) {
+        if (isOfSpace && !stops(kind, call)) {
             return isPossible ? wrong(call, refused + "it needs no space", null) : null;
         }
-        if (isPossible || noSpaceAt < call.end()) {
+        // A delayed request of the nemesis can raise its alarm at any later time, and the nemesis then clears it again.
+        long foreignAt = isOfSpace ? noSpaceAt : Long.MAX_VALUE;
+        if (isPossible || foreignAt < call.end()) {
             return null;
         }
         // An alarm that the store has raised by itself stays until everything is healed, so a later list shows it.
         for (EtcdCall list : lists) {
-            if (list.begin() > call.end() && list.end() < Math.min(healedAt, noSpaceAt) && asksFor(list, kind)) {
-                return alarms.keySet().containsAll(shownBy(list))
+            if (list.begin() > call.end() && list.end() < Math.min(healedAt, foreignAt) && asksFor(list, kind)) {
+                return shownBy(list).stream().allMatch(shown -> !shown.kind.equals(kind) || alarms.containsKey(shown))
                         ? wrong(call, refused + "no such alarm is active", list)
                         : null;
             }

@@ -36,6 +36,11 @@ public final class HandoverChecker implements Checker {
     /** The error for a client whose key was deleted while it waited. */
     public static final String LOST_PLACE = "mutex: session is expired";
 
+    /** Whether the answer to a hand-over is a violation by itself. */
+    public static boolean isWrong(String outcome) {
+        return outcome.equals(TOO_EARLY) || outcome.endsWith(LOST_PLACE);
+    }
+
     @Override
     public String name() {
         return HAND_OVER;

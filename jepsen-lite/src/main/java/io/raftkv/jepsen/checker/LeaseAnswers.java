@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseAnswers {
     private static final String ID = "ID";
     private static final String TTL = "TTL";
-    private static final String NOT_FOUND = "etcdserver: requested lease not found";
+    static final String NOT_FOUND = "etcdserver: requested lease not found";
     private static final String EXISTS = "etcdserver: lease already exists";
     private static final String TOO_LONG = "etcdserver: too large lease TTL";
     private static final long LONGEST_TTL = 9_000_000_000L;

@@ -246,9 +246,8 @@ public record LeaseChecker(int keys) implements Checker {
         if (renewal == null || query.left < 0 || renewal.completedAt() > operation.invokedAt()) {
             return null;
         }
-        // Any member may answer, and the faults of its clock may have begun long ago.
         boolean isTooLittle = isTooSoon(operation, renewal, query.lease.ttl - query.left - COARSE_SECONDS, history)
-                && history.events().stream().noneMatch(LeaseChecker::isOfClock);
+                && wereClocksRight(renewal, operation, history);
         return isTooLittle
                 ? Explanations.violation(
                         "time to live",
@@ -271,6 +270,19 @@ public record LeaseChecker(int keys) implements Checker {
                 .filter(event -> event.timeNanos() >= renewed && event.timeNanos() <= endOf(end))
                 .count();
         return endOf(end) < renewed + shortest - clockFaults * LOST_PER_CLOCK_FAULT.toNanos();
+    }
+
+    /** Any member may answer, and a fault of its clock may have begun long ago. So all must have been healed in time. */
+    private static boolean wereClocksRight(Operation from, Operation to, History history) {
+        long settled = from.invocation().timeNanos()
+                - Duration.ofSeconds(COARSE_SECONDS).toNanos();
+        return history.events().stream()
+                .filter(event -> isOfClock(event) && event.timeNanos() <= endOf(to))
+                .reduce((earlier, later) -> later)
+                .map(last -> last.timeNanos() < settled
+                        && last.value() instanceof Map<?, ?> step
+                        && "heal-clock all".equals(step.get("fault")))
+                .orElse(true);
     }
 
     private static boolean isOfClock(Event event) {

@@ -84,6 +84,12 @@ final class Repetitions {
 
     private @Nullable Contradiction ofRefusal(EtcdCall call) {
         Write write = Write.of(call);
+        EtcdCall answered = firstAnswered(write);
+        // Other errors, such as those of a quota, can come before the session is asked.
+        if (answered != null && call.error().equals(LeaseAnswers.NOT_FOUND)) {
+            return wrong(
+                    call, "is refused with \"" + call.error() + "\", unlike the same write at another time", answered);
+        }
         boolean isWrong = false;
         if (call.error().equals(ABANDONED)) {
             isWrong = attempts.values().stream()

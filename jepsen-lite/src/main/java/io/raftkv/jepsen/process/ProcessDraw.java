@@ -114,6 +114,9 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
         if (turn % workloads.size() > 0) {
             return race;
         }
+        if (Workloads.create(workload).rootPassword() != null) {
+            return race.time(FIRST_RACE); // a crowd has no token, so it would only be refused
+        }
         // Clients that wait for each answer rarely meet in a short critical section, but a crowd does.
         return LongStream.iterate(seed, next -> next + 1)
                 .mapToObj(race.nemesis("overload").time(FIRST_RACE)::seed)

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.Accidents;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,9 +22,8 @@ final class ServerLogs {
 
     private static final Pattern ERROR = Pattern.compile("\\d.{0,80} ERROR |SEVERE:|Exception in thread");
 
-    /** Faults cause exceptions of other packages. A small machine or a shutdown can cause the excluded ones. */
-    private static final Pattern EXCEPTION = Pattern.compile("(?:Exception in thread \".*\" |Caused by: )?"
-            + "(?<text>(?<type>java\\.(?:lang|util)\\.(?!OutOfMemory|Interrupted)\\w+(?:Exception|Error))(?:: .*)?)");
+    private static final Pattern EXCEPTION = Pattern.compile(
+            "(?:Exception in thread \".*\" |Caused by: )?" + "(?<text>(?<type>[\\w.]+(?:Exception|Error))(?:: .*)?)");
 
     private static final String OWN_FRAME = "\tat io.raftkv.";
 
@@ -53,7 +53,7 @@ final class ServerLogs {
                 isError = ERROR.matcher(line).lookingAt();
             }
             var exception = EXCEPTION.matcher(line);
-            if (isError && exception.matches()) {
+            if (isError && exception.matches() && Accidents.include(exception.group("type"))) {
                 String text = server + " threw " + exception.group("text") + origin(log);
                 return Optional.of(new Verdict.Invalid(text, Set.of(exception.group("type")), List.of()));
             }

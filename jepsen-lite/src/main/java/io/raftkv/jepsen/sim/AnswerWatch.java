@@ -66,6 +66,11 @@ final class AnswerWatch {
         this.simulation = simulation;
         this.cluster = cluster;
         this.calm = new Calm(simulation, cluster);
+    }
+
+    /** Begins to measure how long operations wait. Without this, only their exceptions are noticed. */
+    void start() {
+        calm.start();
         simulation.schedule(Calm.INTERVAL.toNanos(), this::look);
     }
 

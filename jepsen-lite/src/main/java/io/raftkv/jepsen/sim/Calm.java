@@ -1,8 +1,10 @@
 package io.raftkv.jepsen.sim;
 
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.Link;
+import io.raftkv.raft.sim.Parcel;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import java.time.Duration;
@@ -22,12 +24,19 @@ final class Calm {
     /** {@link #look} must be called this often. */
     static final Duration INTERVAL = Duration.ofMillis(100);
 
+    private static final long HARM_NANOS = Duration.ofSeconds(1).toNanos();
+
     /** What has to stay the same. */
     private record Reign(RaftNode<?> leader, long term, Configuration members) {}
 
     private final Simulation simulation;
     private final SimulatedCluster<?> cluster;
     private final Map<RaftNode<?>, Long> since = new HashMap<>();
+
+    private final Map<Link, Long> harmedUntil = new HashMap<>();
+
+    /** When the last of the proposals that were forwarded over a link arrives. */
+    private final Map<Link, Long> lastProposals = new HashMap<>();
 
     // As of the last look.
     private Map<RaftNode<?>, Long> clocks = Map.of();
@@ -37,6 +46,27 @@ final class Calm {
     Calm(Simulation simulation, SimulatedCluster<?> cluster) {
         this.simulation = simulation;
         this.cluster = cluster;
+    }
+
+    /** Begins to observe the network, before the first {@link #look}. */
+    void start() {
+        cluster.network().observe(this::noteHarm);
+    }
+
+    /**
+     * Notes what can leave a proposal without its result. Even good links reorder messages, which TCP does not, and a
+     * leader drops proposals that were overtaken. A follower does not apply the entries that a snapshot contains.
+     */
+    private void noteHarm(Parcel parcel, long arrival) {
+        if (parcel instanceof Parcel.OfSnapshot) {
+            harmedUntil.merge(new Link(parcel.from(), parcel.to()), arrival + HARM_NANOS, Math::max);
+        } else if (parcel instanceof Parcel.OfMessage(ForwardedProposals proposals)) {
+            var link = new Link(parcel.from(), parcel.to());
+            long last = lastProposals.merge(link, arrival, Math::max);
+            if (arrival < last) {
+                harmedUntil.merge(link, last + HARM_NANOS, Math::max);
+            }
+        }
     }
 
     /** Since when a server has been calm, in nanoseconds since the start of the run; the present if it is not. */
@@ -98,7 +128,10 @@ final class Calm {
     }
 
     private boolean areConnected(long one, long other) {
-        return cluster.network().isGood(new Link(one, other))
-                && cluster.network().isGood(new Link(other, one));
+        return isGood(new Link(one, other)) && isGood(new Link(other, one));
+    }
+
+    private boolean isGood(Link link) {
+        return cluster.network().isGood(link) && harmedUntil.getOrDefault(link, 0L) <= simulation.now();
     }
 }

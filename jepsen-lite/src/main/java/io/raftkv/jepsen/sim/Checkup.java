@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Asks one server for everything that the store offers, and compares the answers with what they must be. For a time without
@@ -43,6 +45,9 @@ final class Checkup {
 
     /** More than any part of a server handles in one step. */
     private static final int MANY = 1_100;
+
+    /** The first request is under way while the others wait together. */
+    private static final int AT_ONCE = 3;
 
     // The ids of watches.
     private static final long ALL_WATCHES = -1;
@@ -138,21 +143,28 @@ final class Checkup {
                     require(
                             read.getKvsCount() == 1 && read.getKvs(0).getLease() == lease,
                             "a key that was just written with a lease is not there, or not with that lease");
-                    return asked("renew a lease")
-                            .keepAlive(LeaseKeepAliveRequest.newBuilder()
-                                    .setID(lease)
-                                    .build());
+                    return atOnce(() -> renew(lease));
                 })
-                .thenCompose(renewed -> {
-                    if (renewed.getTTL() <= 0) {
-                        throw new IllegalStateException("a lease that was just granted cannot be renewed");
-                    }
-                    return lock(lease);
-                })
+                .thenCompose(renewed -> lock(lease))
                 .thenCompose(locked -> newLease())
                 .thenCompose(other -> loseTurn(lease, other))
                 .thenCompose(done -> asked("get").range(Etcd.prefix(key)))
                 .thenAccept(read -> require(read.getCount() == 0, "keys are there although their lease was revoked"));
+    }
+
+    /** Sends a request several times at once. A server may merge such requests, but must answer each. */
+    private static CompletableFuture<?> atOnce(Supplier<CompletableFuture<?>> request) {
+        return CompletableFuture.allOf(Stream.generate(request).limit(AT_ONCE).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<?> renew(long lease) {
+        return asked("renew a lease")
+                .keepAlive(LeaseKeepAliveRequest.newBuilder().setID(lease).build())
+                .thenAccept(renewed -> {
+                    if (renewed.getTTL() <= 0) {
+                        throw new IllegalStateException("a lease that was just granted cannot be renewed");
+                    }
+                });
     }
 
     /** Another client waits for the lock, and loses its lease before the lock is free. So it must not get the lock. */

@@ -1,17 +1,31 @@
 package io.raftkv.jepsen.sim;
 
+import static io.raftkv.jepsen.sim.DrillGround.KEY;
+import static io.raftkv.jepsen.sim.DrillGround.PATIENCE;
+
+import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
+import io.raftkv.client.proto.etcdserverpb.AuthRoleListRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthStatusRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthUserListRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthenticateRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
+import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
+import io.raftkv.client.proto.v3electionpb.LeaderRequest;
+import io.raftkv.jepsen.checker.ElectionChecker;
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.model.Accounts;
 import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.Parcel;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.SimulatedNetwork;
@@ -20,20 +34,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.random.RandomGenerator;
 
 /**
  * Stages situations that random faults and requests rarely produce, on key-value servers that have recovered. Only a
  * wrong answer counts. A drill that cannot be carried out, for example because of a late election, proves nothing.
  */
 final class Drills {
-
-    private static final String KEY = "drill";
 
     /** Shorter than the outage, and much longer than the elections before and after it. */
     private static final Duration LEASE = Duration.ofSeconds(20);
@@ -43,65 +55,84 @@ final class Drills {
     /** One run of so many has an outage, which takes longer than the other drills. */
     private static final int RUNS_PER_OUTAGE = 10;
 
+    /** Each of the last drills has one run of so many. */
+    private static final int RUNS_PER_LAST_DRILL = 12;
+
+    /** Refusals that say something about the data, and are therefore answers. */
+    private static final Set<String> TELLING_REFUSALS = Set.of(Accounts.NOT_ENABLED, ElectionChecker.NO_LEADER);
+
     /** A log that may hold this much for a follower has room for all writes of a drill. */
     private static final long AMPLE_LOG_BYTES = 1 << 20;
 
-    private static final int WRITES_AT_ONCE = 10;
-
-    /** Longer than a server lets a request wait. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-
+    private final DrillGround ground;
     private final Simulation simulation;
     private final SimulatedServers servers;
     private final SimulatedCluster<?> cluster;
 
-    Drills(Simulation simulation, SimulatedServers servers) {
-        this.simulation = simulation;
-        this.servers = servers;
-        this.cluster = servers.cluster();
+    Drills(DrillGround ground) {
+        this.ground = ground;
+        this.simulation = ground.simulation();
+        this.servers = ground.servers();
+        this.cluster = ground.cluster();
     }
 
-    /** Carries out the drills and heals the network. Returns the first wrong answer. */
+    /** Carries out the drills after which the stores can still be compared. Returns the first wrong answer. */
     Optional<Verdict> run() {
-        if (cluster.leaders().size() != 1) {
-            return Optional.empty();
-        }
-        long leader = cluster.leaders().getFirst();
-        Configuration members = cluster.node(leader).raft().configuration();
-        var followers = new ArrayList<>(members.voters());
-        followers.remove((Long) leader);
-        if (members.isJoint()
-                || followers.isEmpty()
-                || !members.voters().stream().allMatch(cluster::isRunning)) {
-            return Optional.empty();
-        }
-        Optional<String> wrong;
+        long leader = ground.leader();
         if (simulation.random("drills").nextInt(RUNS_PER_OUTAGE) == 0) {
-            wrong = leaseInOutage(leader);
-        } else {
-            long isolated = followers.removeFirst();
-            isolate(isolated);
-            wrong = followers.isEmpty()
-                    ? Optional.empty()
-                    : staleAnswer(leader, isolated)
-                            .or(() -> fatalRemoval(leader, isolated, followers))
-                            .or(() -> snapshotInVain(leader, isolated));
+            return end(leaseInOutage(leader));
         }
-        cluster.network().heal();
-        cluster.network().release();
+        var followers = new ArrayList<>(ground.followers());
+        long isolated = followers.removeFirst();
+        if (followers.isEmpty()) {
+            return Optional.empty();
+        }
+        ground.isolate(isolated);
+        return end(staleAnswer(leader, isolated)
+                .or(() -> fatalRemoval(leader, isolated, followers))
+                .or(() -> snapshotInVain(leader, isolated)));
+    }
+
+    /** In some runs, carries out a drill that compacts the stores or changes the members. Nothing may follow it. */
+    Optional<Verdict> runLast() {
+        RandomGenerator random = simulation.random("last drill");
+        if (ground.followers().size() < 2) {
+            return Optional.empty();
+        }
+        return end(
+                switch (random.nextInt(RUNS_PER_LAST_DRILL)) {
+                    case 0 -> new MemberDrill(ground, random).run();
+                    case 1 -> new CatchUpDrill(ground).run();
+                    default -> Optional.empty();
+                });
+    }
+
+    private Optional<Verdict> end(Optional<String> wrong) {
+        ground.heal();
         return wrong.map(text -> new Verdict.Invalid(text, Set.of("wrong answer"), List.of()));
     }
 
     /** A server that is cut off must answer no request that has to see the latest write. */
     private Optional<String> staleAnswer(long leader, long isolated) {
-        if (answerTo(leader, store -> store.put(Etcd.put(KEY, "1"))).isEmpty() || !cluster.isRunning(isolated)) {
+        if (ground.answerTo(leader, store -> store.put(Etcd.put(KEY, "1"))).isEmpty() || !cluster.isRunning(isolated)) {
             return Optional.empty();
         }
-        Store store = servers.store(isolated);
+        var requests = linearizableRequests(servers.store(isolated));
+        simulation.runFor(Calm.INTERVAL);
+        return requests.entrySet().stream()
+                .filter(request -> isAnswered(request.getValue()))
+                .map(request -> "S" + isolated + " answered " + request.getKey()
+                        + " from its own data, although it was cut off and the others had gone on")
+                .findFirst();
+    }
+
+    /** Sends each kind of request that only reads, and whose answer must be up to date. */
+    private static Map<String, CompletableFuture<?>> linearizableRequests(Store store) {
         var read = TxnRequest.newBuilder().addSuccess(Etcd.op(Etcd.get(KEY)));
         var staleRead = Etcd.op(Etcd.get(KEY).toBuilder().setSerializable(true).build());
         var requests = new LinkedHashMap<String, CompletableFuture<?>>();
         requests.put("a Range", store.range(Etcd.get(KEY)));
+        requests.put("a RangeStream", store.rangeStream(Etcd.get(KEY)));
         requests.put("a Txn that reads", store.txn(read.build()));
         requests.put(
                 "a Txn in which not all reads are serializable",
@@ -111,12 +142,29 @@ final class Drills {
                 store.txn(TxnRequest.newBuilder()
                         .addCompare(Etcd.valueIs(KEY, "1"))
                         .build()));
-        simulation.runFor(Calm.INTERVAL);
-        return requests.entrySet().stream()
-                .filter(request -> request.getValue().state() == Future.State.SUCCESS)
-                .map(request -> "S" + isolated + " answered " + request.getKey()
-                        + " from its own data, although it was cut off and the others had changed the key")
-                .findFirst();
+        requests.put(
+                "LeaseTimeToLive",
+                store.timeToLive(LeaseTimeToLiveRequest.newBuilder().setID(1).build()));
+        requests.put("LeaseLeases", store.leases(LeaseLeasesRequest.getDefaultInstance()));
+        requests.put("a list of alarms", store.alarm(AlarmRequest.getDefaultInstance()));
+        store.rpc().ifPresent(rpc -> {
+            var election = LeaderRequest.newBuilder().setName(Etcd.bytes(KEY));
+            var login = AuthenticateRequest.newBuilder().setName(KEY);
+            requests.put("a linearizable MemberList", MemberDrill.list(rpc));
+            requests.put("Leader", rpc.ask(ElectionGrpc.getLeaderMethod(), election.build()));
+            requests.put("Authenticate", rpc.ask(AuthGrpc.getAuthenticateMethod(), login.build()));
+            requests.put("AuthStatus", rpc.ask(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance()));
+            requests.put("UserList", rpc.ask(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance()));
+            requests.put("RoleList", rpc.ask(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance()));
+        });
+        return requests;
+    }
+
+    private static boolean isAnswered(CompletableFuture<?> request) {
+        return request.state() == Future.State.SUCCESS
+                || (request.state() == Future.State.FAILED
+                        && TELLING_REFUSALS.contains(
+                                String.valueOf(request.exceptionNow().getMessage())));
     }
 
     /** A leader must refuse to remove the followers without which it has no majority. */
@@ -147,13 +195,13 @@ final class Drills {
         }
         RaftNode<?> node = cluster.node(leader);
         SimulatedNetwork network = cluster.network();
-        compactLog(leader);
+        ground.compactLog(leader);
         network.hold(Parcel.OfSnapshot.class::isInstance);
         network.heal();
         simulation.runUntil(() -> network.held().stream().anyMatch(part -> part.to() == isolated), PATIENCE);
         Optional<Long> needed = entryAfterSnapshot(node, isolated);
         long term = node.raft().currentTerm();
-        compactLog(leader);
+        ground.compactLog(leader);
         return needed.filter(index -> node.raft().currentTerm() == term
                         && index < node.raft().log().firstIndex())
                 .map(index -> "S" + leader + " deleted entry " + index + ", which S" + isolated
@@ -167,60 +215,26 @@ final class Drills {
                 .findFirst();
     }
 
-    /** Writes more entries than the log retains, and makes the store durable. */
-    private void compactLog(long server) {
-        for (int written = 0; written <= servers.config().raft().retainedEntries(); written += WRITES_AT_ONCE) {
-            var unused = answerTo(
-                    server,
-                    store -> CompletableFuture.allOf(Stream.generate(() -> store.put(Etcd.put(KEY, "2")))
-                                    .limit(WRITES_AT_ONCE)
-                                    .toArray(CompletableFuture<?>[]::new))
-                            .thenApply(done -> true));
-        }
-        if (cluster.isRunning(server)) {
-            cluster.node(server).persist();
-            simulation.runFor(Calm.INTERVAL);
-        }
-    }
-
     /** The time without a leader must not count against a lease, because nobody can renew it then. */
     private Optional<String> leaseInOutage(long leader) {
         var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE.toSeconds()).build();
         long begun = simulation.now();
-        Optional<LeaseGrantResponse> granted = answerTo(leader, store -> store.grantLease(grant));
+        Optional<LeaseGrantResponse> granted = ground.answerTo(leader, store -> store.grantLease(grant));
         if (granted.isEmpty()) {
             return Optional.empty();
         }
-        cluster.ids().forEach(this::isolate);
+        cluster.ids().forEach(ground::isolate);
         simulation.runFor(OUTAGE);
         cluster.network().heal();
         simulation.runUntil(() -> !cluster.leaders().isEmpty(), PATIENCE);
         simulation.runFor(Duration.ofSeconds(1));
         var renewal =
                 LeaseKeepAliveRequest.newBuilder().setID(granted.get().getID()).build();
-        return answerTo(leader, store -> store.keepAlive(renewal))
+        return ground.answerTo(leader, store -> store.keepAlive(renewal))
                 .filter(renewed -> renewed.getTTL() <= 0)
                 .filter(ended ->
                         simulation.now() - begun < OUTAGE.plus(PATIENCE).toNanos())
                 .map(ended -> "a lease of " + LEASE.toSeconds() + " s ended in an outage of " + OUTAGE.toSeconds()
                         + " s, during which there was no leader to renew it");
-    }
-
-    private void isolate(long server) {
-        cluster.trace().note(simulation.now(), "drill: S" + server + " is cut off");
-        for (long other : cluster.ids()) {
-            if (other != server) {
-                cluster.network().cut(List.of(new Link(server, other), new Link(other, server)));
-            }
-        }
-    }
-
-    private <T> Optional<T> answerTo(long server, Function<Store, CompletableFuture<T>> request) {
-        if (!cluster.isRunning(server)) {
-            return Optional.empty();
-        }
-        CompletableFuture<T> answer = request.apply(servers.store(server));
-        simulation.runUntil(answer::isDone, PATIENCE);
-        return answer.state() == Future.State.SUCCESS ? Optional.of(answer.resultNow()) : Optional.empty();
     }
 }

@@ -45,8 +45,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The simulated counterpart of the gRPC layer: forwards requests, and says of each failure whether the request may have
  * had an effect.
+ *
+ * @param interleavesReads whether serializable reads wait briefly, so that they come in the middle of a write
  */
-record FrontEnd(ReplicatedStore store, Services services) implements Store {
+record FrontEnd(ReplicatedStore store, Services services, boolean interleavesReads) implements Store {
     /** So small that a few keys need several parts. */
     private static final long PART_BYTES = 32;
 
@@ -55,7 +57,10 @@ record FrontEnd(ReplicatedStore store, Services services) implements Store {
 
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
-        return Refusals.told(store.range(request));
+        return Refusals.told(
+                interleavesReads && request.getSerializable()
+                        ? services.inNextWrite().thenCompose(now -> store.range(request))
+                        : store.range(request));
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.raftkv.jepsen.sim;
 
 import io.grpc.BindableService;
+import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.AuthService;
 import io.raftkv.server.api.Authentication;
+import io.raftkv.server.api.ClusterService;
 import io.raftkv.server.api.ElectionService;
 import io.raftkv.server.api.KvService;
 import io.raftkv.server.api.LeaseService;
@@ -22,9 +24,15 @@ import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.lock.Waiting;
 import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.MemberChanges;
+import io.raftkv.server.members.MemberDirectory;
+import io.raftkv.server.members.MemberIds;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -41,7 +49,12 @@ final class GrpcServices {
 
     private GrpcServices() {}
 
-    static List<BindableService> of(RaftNode<?> node, MvccStore store, Waiting waiting, RandomGenerator random) {
+    static List<BindableService> of(
+            RaftNode<?> node,
+            MvccStore store,
+            Waiting waiting,
+            RandomGenerator random,
+            Function<Duration, CompletableFuture<Void>> timer) {
         ReplicatedStore replicated = waiting.line().store();
         var headers = new ResponseHeaders(0, 0, node::term);
         var memory = new AnswerMemory(MAX_ANSWER_BYTES);
@@ -50,9 +63,18 @@ final class GrpcServices {
         var logins = new Logins(replicated, store, passwords, Tokens.of(TOKENS), random);
         var authentication = new Authentication(replicated, store, logins, CommonNames.IGNORED);
         var sessions = new SessionService(replicated, level, random);
+        var directory = new MemberDirectory(node, replicated, Map.of(), timer);
+        var changes = new MemberChanges(
+                node,
+                directory,
+                replicated,
+                new MemberIds(0, random),
+                Integer.MAX_VALUE,
+                MembershipChange.Safety.KEEP_LIVING_QUORUM);
         return Stream.of(
                         sessions.recognizedBy(new KvService(replicated, memory)),
                         sessions,
+                        new ClusterService(directory, changes, store),
                         new WatchService(waiting.line().watches()),
                         new LeaseService(waiting.leases(), memory, store::header),
                         new LockService(waiting, replicated, headers),

@@ -57,4 +57,7 @@ interface Servers<A extends Invocation> {
     default KeyVersions versionsOfKeyIn(String explanation) {
         return KeyVersions.NONE;
     }
+
+    /** From now on, reads that need no other server may come in the middle of a write, as those of other threads do. */
+    default void interleaveReads() {}
 }

@@ -25,7 +25,9 @@ import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.upkeep.Alarms;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -45,12 +47,16 @@ final class Services {
     /** How long a client waits for a lock. */
     private static final long LOCK_PATIENCE_NANOS = Duration.ofMillis(1_500).toNanos();
 
+    /** How long a read waits for a write to come in the middle of. */
+    private static final Duration NEXT_WRITE = Duration.ofMillis(20);
+
     private final Simulation simulation;
     private final ServiceEnvironment environment;
     private final Watches watches;
     private final Leases leases;
     private final Alarms alarms;
     private final Waiting waiting;
+    private final Queue<CompletableFuture<?>> interleaved = new ArrayDeque<>();
     private final ReplicatedStore replicated;
     private final Supplier<List<BindableService>> grpcServices;
 
@@ -79,7 +85,12 @@ final class Services {
                 replicated, store, new CommonLevel(node, replicated), lessor, environment.random(), ELECTION_TIMEOUT);
         this.alarms = new Alarms(replicated, store, new CommonLevel(node, replicated));
         this.waiting = new Waiting(new Line(replicated, watches), leases);
-        this.grpcServices = () -> GrpcServices.of(node, store, waiting, environment.random());
+        this.grpcServices = () -> GrpcServices.of(
+                node,
+                store,
+                waiting,
+                environment.random(),
+                time -> ifAliveAfter(time).thenRun(() -> {}));
     }
 
     /** The server's gRPC services. Calls have no deadline here, so their timeout does not matter. */
@@ -119,6 +130,20 @@ final class Services {
             }
         });
         return passed;
+    }
+
+    /** Completes just before the store's next commit, or after a short time if there is none. */
+    CompletableFuture<?> inNextWrite() {
+        CompletableFuture<?> moment = ifAliveAfter(NEXT_WRITE);
+        interleaved.add(moment);
+        return moment;
+    }
+
+    /** The store is about to commit. */
+    void beforeCommit() {
+        while (!interleaved.isEmpty()) {
+            interleaved.remove().complete(null);
+        }
     }
 
     Alarms alarms() {

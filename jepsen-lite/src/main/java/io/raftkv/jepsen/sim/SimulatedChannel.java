@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.raftkv.jepsen.run.Accidents;
 import io.raftkv.raft.sim.Simulation;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedChannel extends Channel {
 
-    /** How a server answers a request that has failed with an exception of the JDK, which is never intended. */
-    private static final String ACCIDENT = "etcdserver: internal error: java.";
+    /** How a server answers a request that has failed with an unexpected exception. The exception follows. */
+    private static final String INTERNAL = "etcdserver: internal error: ";
 
     private final Simulation simulation;
     private final BooleanSupplier isAlive;
@@ -196,7 +197,8 @@ final class SimulatedChannel extends Channel {
 
             @Override
             public void close(Status outcome, Metadata trailers) {
-                if (String.valueOf(outcome.getDescription()).startsWith(ACCIDENT)) {
+                String text = String.valueOf(outcome.getDescription());
+                if (text.startsWith(INTERNAL) && Accidents.include(text.substring(INTERNAL.length()))) {
                     var accident = outcome.asException();
                     accident.setStackTrace(new StackTraceElement[0]); // the server's own is only in its log
                     simulation.schedule(0, () -> {

@@ -137,6 +137,7 @@ public final class SimulatedRun<A extends Invocation> {
         surroundings = newSurroundings;
         if (!surroundings.equals(Surroundings.USUAL)) {
             DeposedLeaders.watch(simulation, cluster());
+            servers.interleaveReads();
         }
         if (surroundings.crowd() > 0) {
             servers.addLoyalClients(surroundings.crowd());
@@ -315,15 +316,22 @@ public final class SimulatedRun<A extends Invocation> {
         return recovery.sameState();
     }
 
+    /** Begins to watch for what {@link #answered} judges, before the clients are started. */
+    void watchAnswers() {
+        answers.start();
+    }
+
     /** After {@link #recover}, checks that the servers have answered in time and have ended every operation. */
     Verdict answered() {
         var unused = recovery.await(answers::isSettled); // the verdict names what has not ended
         return answers.verdict(history());
     }
 
-    /** Carries out the {@link Drills} of key-value servers, and returns the first wrong answer. */
-    Optional<Verdict> drill() {
-        return servers instanceof SimulatedServers stores ? new Drills(simulation, stores).run() : Optional.empty();
+    /** The drills, if these are key-value servers that are ready for them. */
+    Optional<Drills> drills() {
+        return servers instanceof SimulatedServers stores
+                ? DrillGround.of(simulation, stores).map(Drills::new)
+                : Optional.empty();
     }
 
     /** The versions of the key that the explanation of a violation names, as the servers have them now. */

@@ -72,6 +72,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     private final Map<String, RandomGenerator> randoms = new HashMap<>();
     private @Nullable RaftNodeConfig config;
     private int checkups;
+    private boolean interleavesReads;
 
     /** One server is enough to check the quota. */
     private boolean hasKeptQuota;
@@ -103,7 +104,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     private StateMachine<KvResult> stateMachineOf(long server, Disk disk) {
         MemoryStore memory = memories.computeIfAbsent(server, id -> new MemoryStore());
         memory.crash();
-        var store = new MvccStore(memory, build.storeLimits());
+        var store = new MvccStore(new InterleavedStore(memory, () -> beforeCommit(server)), build.storeLimits());
         stores.put(server, store);
         var usual = new KvStateMachine(store, randomOf("snapshots of S" + server));
         var stateMachine = new DefragmentedStateMachine(build.stateMachine(usual, store));
@@ -117,6 +118,13 @@ public final class SimulatedServers implements Servers<Attempt> {
                     }
                 });
         return stateMachine;
+    }
+
+    private void beforeCommit(long server) {
+        Services running = services.get(server);
+        if (running != null) {
+            running.beforeCommit();
+        }
     }
 
     /** A stream of random numbers that continues after a restart. Otherwise two sessions or leases could get the same id. */
@@ -184,13 +192,13 @@ public final class SimulatedServers implements Servers<Attempt> {
         MvccStore store = storeOf(server);
         var quota = new SpaceQuota(store.sizeInBytes() + QuotaCheckup.ROOM_BYTES, store::sizeInBytes);
         var unused = new QuotaWatch(store, quota, servicesOf(server).alarms(), server); // raises the alarm
-        var limited = new FrontEnd(replicated(server, quota), servicesOf(server));
+        var limited = new FrontEnd(replicated(server, quota), servicesOf(server), false);
         return new QuotaCheckup(limited, server, key, randomOf("checkups")).begin();
     }
 
     /** The client interface of a running server. It stops working when the server stops. */
     public Store store(long server) {
-        return build.frontEnd(new FrontEnd(replicated(server), servicesOf(server)), storeOf(server));
+        return build.frontEnd(new FrontEnd(replicated(server), servicesOf(server), interleavesReads), storeOf(server));
     }
 
     /** The operator interface of a running server. It stops working when the server stops. */
@@ -231,6 +239,11 @@ public final class SimulatedServers implements Servers<Attempt> {
     @Override
     public void addLoyalClients(int requestsPerSecond) {
         var unused = crowd.come(requestsPerSecond, true);
+    }
+
+    @Override
+    public void interleaveReads() {
+        interleavesReads = true;
     }
 
     @Override

@@ -20,6 +20,8 @@ import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.StoreLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Runs one test of key-value servers in a simulation. The plan determines everything that happens, so the same plan
@@ -37,6 +39,7 @@ public final class SimulatedWorld {
         var surroundings = Surroundings.of(plan);
         this.run = SimulatedRun.ofKeyValueServers(
                 spec.seed(), spec.nodes(), configured(build, surroundings), Workloads.create(spec.workload()), trace);
+        run.watchAnswers();
         run.setSurroundings(surroundings);
     }
 
@@ -101,6 +104,11 @@ public final class SimulatedWorld {
         return seen.isEmpty() ? run.versionsOfKeyIn(explanation) : seen.getFirst();
     }
 
+    /** The verdict on the recovery after some drills, which only a cluster that has recovered gets. */
+    private Verdict drilled(Verdict recovery, Function<Drills, Optional<Verdict>> drills) {
+        return recovery instanceof Verdict.Valid ? run.drills().flatMap(drills).orElse(recovery) : recovery;
+    }
+
     private TestResult run() {
         List<Finding> findings = SimulatedRun.findings(found -> {
             run.schedule(plan.schedule());
@@ -108,10 +116,15 @@ public final class SimulatedWorld {
             run.endClientsAt(spec.time());
             run.pass(spec.time());
             Verdict recovery = run.recover();
-            boolean hasRecovered = recovery instanceof Verdict.Valid;
             found.add(new Finding("answers", run.answered()));
-            found.add(new Finding("recovery", hasRecovered ? run.drill().orElse(recovery) : recovery));
-            found.add(new Finding("same state", run.sameState()));
+            recovery = drilled(recovery, Drills::run);
+            int place = found.size();
+            found.add(new Finding("recovery", recovery));
+            Verdict state = run.sameState();
+            found.add(new Finding("same state", state));
+            if (state instanceof Verdict.Valid) {
+                found.set(place, new Finding("recovery", drilled(recovery, Drills::runLast)));
+            }
         });
         findings.add(
                 new Finding("test", Examination.both(run.tested(), Examination.asPlanned(plan, run.idleClients()))));

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.Accidents;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,11 +49,9 @@ final class Thrown {
                         List.of()));
     }
 
-    /** Whether a request has failed by accident. On purpose, servers refuse with exceptions of their own, or cancel. */
+    /** Whether a request has failed by an accident in its server. */
     static boolean isBugOfServer(RuntimeException failure) {
-        return failure.getClass().getName().startsWith("java.")
-                && !(failure instanceof CancellationException)
-                && !isOfTester(failure);
+        return Accidents.include(failure.getClass().getName()) && !isOfTester(failure);
     }
 
     /** Further lines of an explanation, with the class and the place of the innermost cause that has a place. */

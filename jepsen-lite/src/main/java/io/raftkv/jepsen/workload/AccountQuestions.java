@@ -75,7 +75,11 @@ final class AccountQuestions {
         String user = USERS.getFirst();
         String role = ROLES.getFirst();
         return List.of(
-                addUser(user, "first"), addRole(role), grantRole(user, role), grant(random, role), grant(random, role));
+                addUser(user, "first"),
+                addRole(role),
+                grantRole(user, role),
+                grant(random, role, INTERVALS),
+                grant(random, role, INTERVALS));
     }
 
     /** Changes that random draws would seldom reach in a short run. */
@@ -120,7 +124,7 @@ final class AccountQuestions {
             case 32, 33 -> changePassword(user, password);
             case 34 -> addUser(user, password);
             case 35, 36 -> disable();
-            default -> grant(random, role);
+            default -> grant(random, role, random.nextInt(3) == 0 ? nearGrants(expected, role) : INTERVALS);
         };
     }
 
@@ -214,9 +218,9 @@ final class AccountQuestions {
      * If a role has several permissions that begin at one key, etcd may add a second one for the same interval in place of
      * changing its type. So those intervals always have the same type in a role.
      */
-    private static Question grant(RandomGenerator random, String role) {
-        int index = random.nextInt(INTERVALS.size());
-        List<String> keys = INTERVALS.get(index);
+    private static Question grant(RandomGenerator random, String role, List<List<String>> intervals) {
+        List<String> keys = anyOf(random, intervals);
+        int index = INTERVALS.indexOf(keys);
         int type = keys.getFirst().equals("a") ? index + ROLES.indexOf(role) : random.nextInt(TYPES.size());
         var permission = Permission.newBuilder()
                 .setPermType(TYPES.get(type % TYPES.size()))
@@ -226,12 +230,17 @@ final class AccountQuestions {
         return of(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
     }
 
-    private static Question revoke(RandomGenerator random, Accounts expected, String role) {
+    /** The intervals that begin where a permission of a role does; all if it has none. */
+    private static List<List<String>> nearGrants(Accounts expected, String role) {
         Set<Accounts.Grant> grants = expected.roles().getOrDefault(role, Set.of());
         var near = INTERVALS.stream()
                 .filter(keys -> grants.stream().anyMatch(grant -> grant.key().equals(keys.getFirst())))
                 .toList();
-        List<String> keys = anyOf(random, near.isEmpty() ? INTERVALS : near);
+        return near.isEmpty() ? INTERVALS : near;
+    }
+
+    private static Question revoke(RandomGenerator random, Accounts expected, String role) {
+        List<String> keys = anyOf(random, nearGrants(expected, role));
         var request = AuthRoleRevokePermissionRequest.newBuilder()
                 .setRole(role)
                 .setKey(Etcd.bytes(keys.getFirst()))

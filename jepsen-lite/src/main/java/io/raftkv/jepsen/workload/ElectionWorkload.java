@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -299,7 +300,10 @@ final class ElectionWorkload implements Workload {
 
     @Override
     public List<Attempt> finalReads() {
-        return handovers.finalReads();
+        var observation =
+                Handovers.untilItWorks(random -> Elections.observeLastChange(handovers, random), Elections.OBSERVED);
+        return Stream.concat(handovers.finalReads().stream(), Stream.of(observation))
+                .toList();
     }
 
     @Override

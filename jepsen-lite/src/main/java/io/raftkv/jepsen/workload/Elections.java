@@ -23,6 +23,9 @@ final class Elections implements Handovers.Line<CampaignResponse> {
     /** Each begins at another moment, so one of them is more likely to hit the moment of the change. */
     private static final int OBSERVERS = 5;
 
+    /** The answer if all observers were told of the last change. */
+    static final String OBSERVED = "observed";
+
     private static final String LAST = "last";
 
     private record Observer(Duration start, Duration pause) {
@@ -93,7 +96,7 @@ final class Elections implements Handovers.Line<CampaignResponse> {
                             var proclaimed = proclaim(rpc, pair.turn().getLeader(), LAST);
                             CompletableFuture<?> last =
                                     hasSuccessor ? proclaimed.thenCompose(done -> succeed(rpc, pair)) : proclaimed;
-                            return last.thenCompose(done -> handovers.expect(rpc, debt, told, pair, () -> "observed"));
+                            return last.thenCompose(done -> handovers.expect(rpc, debt, told, pair, OBSERVED));
                         })));
     }
 

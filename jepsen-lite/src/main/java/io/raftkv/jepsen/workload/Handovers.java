@@ -14,10 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -127,23 +128,26 @@ final class Handovers<A> {
             return CompletableFuture.completedFuture(new Answer(HandoverChecker.TOO_EARLY));
         }
         CompletableFuture<?> released = isRevoked ? revoke(rpc, pair.holder) : line.leave(rpc, pair.turn);
-        var outcome = waiter.handle((turn, failure) -> failure == null
-                ? HandoverChecker.DONE
-                : String.valueOf(RaftNode.causeOf(failure).getMessage()));
         String debt = "a client waits for " + pair.name.toStringUtf8() + ", which is free";
-        return released.thenCompose(done -> expect(rpc, debt, outcome, pair, () -> outcome.getNow("")));
+        return released.thenCompose(done -> expect(rpc, debt, waiter, pair, HandoverChecker.DONE));
     }
 
-    /** Waits briefly for a response that is due. If it does not arrive, the final reads go on waiting. */
+    /**
+     * Waits briefly for a response that is due. If it does not arrive, the final reads go on waiting. If its call
+     * fails, the error is the answer.
+     */
     CompletableFuture<Answer> expect(
-            Rpc rpc, String debt, CompletableFuture<?> response, Pair<A> pair, Supplier<String> answer) {
+            Rpc rpc, String debt, CompletableFuture<?> response, Pair<A> pair, String success) {
         return rpc.within(PATIENCE, response).thenApply(hasArrived -> {
             if (!response.isDone()) {
                 debts.add(new Debt(rpc, pair.name.toStringUtf8(), debt, response));
                 return new Answer("still waiting");
             }
             end(rpc, pair);
-            return new Answer(answer.get());
+            return new Answer(response.handle((value, failure) -> failure == null
+                            ? success
+                            : String.valueOf(RaftNode.causeOf(failure).getMessage()))
+                    .join());
         });
     }
 
@@ -158,7 +162,29 @@ final class Handovers<A> {
                         null,
                         store -> store.rpc()
                                 .map(this::giveUp)
-                                .orElseGet(() -> CompletableFuture.completedFuture(new Answer(null)))));
+                                .orElseGet(() -> CompletableFuture.completedFuture(new Answer(null)))),
+                untilItWorks(this::next, HandoverChecker.DONE));
+    }
+
+    /**
+     * A hand-over for the time after the faults. An error proves nothing, but one hand-over must work in the end, because
+     * every final read must succeed.
+     */
+    static Attempt untilItWorks(Function<RandomGenerator, Attempt> handOver, String success) {
+        var random = new SplittableRandom(0);
+        return new Attempt(
+                HandoverChecker.HAND_OVER,
+                null,
+                "without faults",
+                store -> store.rpc().isEmpty()
+                        ? CompletableFuture.completedFuture(new Answer("not supported"))
+                        : handOver.apply(random).action().apply(store).thenApply(answer -> {
+                            String outcome = String.valueOf(answer.value());
+                            if (outcome.equals(success) || HandoverChecker.isWrong(outcome)) {
+                                return answer;
+                            }
+                            throw new NotDoneException(outcome);
+                        }));
     }
 
     /**

@@ -58,6 +58,12 @@ final class KvQuestions {
     /** The keys from one up to another, as etcd writes them. */
     record Interval(String from, String to) {
 
+        private boolean contains(String key) {
+            return to.isEmpty()
+                    ? key.equals(from)
+                    : key.compareTo(from) >= 0 && (to.equals(ALL) || key.compareTo(to) < 0);
+        }
+
         private static Interval prefix(String key) {
             int last = key.length() - 1;
             if (last < 0) {
@@ -179,28 +185,54 @@ final class KvQuestions {
     }
 
     TxnRequest transaction(RandomGenerator random) {
-        return transaction(random, unusedKeys(random), NESTED_LEVELS);
+        if (random.nextInt(40) == 0) { // deletions seldom overlap among other operations
+            return transaction(random, () -> Etcd.op(delete(random, interval(random))));
+        }
+        return transaction(random, new Writes(random), NESTED_LEVELS);
     }
 
     /** A transaction with nothing but puts that return nothing, which a session can repeat. */
     TxnRequest transactionOfPuts(RandomGenerator random) {
-        var unused = unusedKeys(random);
+        var writes = new Writes(random);
         return transaction(
                 random,
-                () -> Etcd.op(put(random, unused.removeLast()).toBuilder()
+                () -> Etcd.op(put(random, writes.keyToPut()).toBuilder()
                         .setPrevKv(false)
                         .build()));
     }
 
-    /** No key may be written twice. */
-    private static List<String> unusedKeys(RandomGenerator random) {
-        var keys = new ArrayList<>(KEYS);
-        Collections.shuffle(keys, random);
-        return keys;
+    /** The keys that a transaction writes. One that is put may not be written again, but deletions may overlap. */
+    private static final class Writes {
+        private final RandomGenerator random;
+        private final List<String> unused = new ArrayList<>(KEYS);
+        private final List<String> put = new ArrayList<>();
+
+        Writes(RandomGenerator random) {
+            this.random = random;
+            Collections.shuffle(unused, random);
+        }
+
+        /** Needs an unused key. */
+        String keyToPut() {
+            put.add(unused.removeLast());
+            return put.getLast();
+        }
+
+        /** Needs an unused key. */
+        Interval keysToDelete() {
+            Interval wide = random.nextBoolean() ? interval(random) : Interval.prefix(unused.getLast());
+            Interval keys = random.nextInt(3) > 0
+                            && wide.contains(wide.from)
+                            && put.stream().noneMatch(wide::contains)
+                    ? wide
+                    : new Interval(unused.getLast(), "");
+            unused.removeIf(keys::contains);
+            return keys;
+        }
     }
 
-    private TxnRequest transaction(RandomGenerator random, List<String> unused, int levels) {
-        return transaction(random, () -> operation(random, unused, levels));
+    private TxnRequest transaction(RandomGenerator random, Writes writes, int levels) {
+        return transaction(random, () -> operation(random, writes, levels));
     }
 
     private TxnRequest transaction(RandomGenerator random, Supplier<RequestOp> operation) {
@@ -217,30 +249,19 @@ final class KvQuestions {
         return transaction.build();
     }
 
-    private RequestOp operation(RandomGenerator random, List<String> unused, int levels) {
+    private RequestOp operation(RandomGenerator random, Writes writes, int levels) {
         int choice = random.nextInt(10);
-        if (choice < 3 || unused.isEmpty()) {
+        if (choice < 3 || writes.unused.isEmpty()) {
             var range = range(random);
             return Etcd.op((random.nextInt(12) == 0 ? range.setRevision(NEVER_REACHED) : range).build());
         } else if (choice < 7) {
-            return Etcd.op(put(random, unused.removeLast()));
+            return Etcd.op(put(random, writes.keyToPut()));
         } else if (choice < 9 || levels == 0) {
-            return Etcd.op(delete(random, unusedInterval(random, unused)));
+            return Etcd.op(delete(random, writes.keysToDelete()));
         }
         return RequestOp.newBuilder()
-                .setRequestTxn(transaction(random, unused, levels - 1))
+                .setRequestTxn(transaction(random, writes, levels - 1))
                 .build();
-    }
-
-    /** Takes a key from the unused ones, or all keys that begin with it. */
-    private static Interval unusedInterval(RandomGenerator random, List<String> unused) {
-        String key = unused.getLast();
-        var longer = KEYS.stream().filter(other -> other.startsWith(key)).toList();
-        if (random.nextBoolean() && unused.containsAll(longer)) {
-            unused.removeAll(longer);
-            return Interval.prefix(key);
-        }
-        return new Interval(unused.removeLast(), "");
     }
 
     /** A transaction that every store must refuse, because of one of its operations or two of them together. */

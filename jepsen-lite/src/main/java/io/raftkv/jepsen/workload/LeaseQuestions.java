@@ -4,12 +4,14 @@ import static io.raftkv.jepsen.workload.Chance.anyOf;
 
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.jepsen.model.EtcdMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -71,9 +73,7 @@ final class LeaseQuestions {
                 StoreAttempts.of(
                         "LeaseKeepAlive",
                         LeaseKeepAliveRequest.newBuilder().setID(id).build(),
-                        // A deposed leader of etcd may renew a lease that has ended. It cannot complete the read.
-                        (store, request) ->
-                                store.range(Etcd.get("nothing")).thenCompose(read -> store.keepAlive(request)));
+                        LeaseQuestions::keepAlive);
             default ->
                 StoreAttempts.of(
                         "LeaseTimeToLive",
@@ -83,6 +83,13 @@ final class LeaseQuestions {
                                 .build(),
                         Store::timeToLive);
         };
+    }
+
+    /** A deposed leader of etcd may renew a lease that has ended. It cannot complete a linearizable read first. */
+    private static CompletableFuture<LeaseKeepAliveResponse> keepAlive(Store store, LeaseKeepAliveRequest request) {
+        return store.rpc().filter(Rpc::isRaftKv).isPresent()
+                ? store.keepAlive(request)
+                : store.range(Etcd.get("nothing")).thenCompose(read -> store.keepAlive(request));
     }
 
     /** Notes the end of any operation. The response is null if there is none. */

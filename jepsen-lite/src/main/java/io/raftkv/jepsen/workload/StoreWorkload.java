@@ -42,7 +42,7 @@ final class StoreWorkload implements Workload {
 
     private long compacted = 1;
 
-    /** Whether nobody has read the compacted revision yet, which must stay readable. */
+    /** Whether clients still ask about the revisions around the compacted one, whose keys are being written again. */
     private boolean isJustCompacted;
 
     /** The revisions that no answered write has made, and that nobody has read yet. */
@@ -68,10 +68,12 @@ final class StoreWorkload implements Workload {
             return explain(unexplained.first());
         }
         if (isJustCompacted && own.nextBoolean()) {
-            isJustCompacted = own.nextBoolean();
-            return own.nextBoolean()
-                    ? range(requests.range(own).setRevision(compacted))
-                    : WatchQuestions.next(own, () -> compacted + own.nextInt(-1, 2));
+            isJustCompacted = own.nextInt(8) > 0;
+            return switch (own.nextInt(3)) {
+                case 0 -> range(requests.range(own).setRevision(Math.max(1, compacted - own.nextInt(2))));
+                case 1 -> hash(compacted + 1);
+                default -> WatchQuestions.next(own, () -> compacted + own.nextInt(-1, 2));
+            };
         }
         if (latest - compacted > REVISIONS_PER_COMPACTION && own.nextInt(20) == 0) {
             return compact(own);
@@ -143,7 +145,10 @@ final class StoreWorkload implements Workload {
     }
 
     private Attempt hash(RandomGenerator random) {
-        long revision = random.nextInt(4) == 0 ? 0 : Math.max(compacted + 1, latest - latest % REVISIONS_PER_HASH);
+        return hash(random.nextInt(4) == 0 ? 0 : Math.max(compacted + 1, latest - latest % REVISIONS_PER_HASH));
+    }
+
+    private static Attempt hash(long revision) {
         return StoreAttempts.of(
                 "HashKV", HashKVRequest.newBuilder().setRevision(revision).build(), Store::hashKv);
     }
@@ -152,7 +157,18 @@ final class StoreWorkload implements Workload {
     private Attempt compact(RandomGenerator random) {
         long highest = unexplained.isEmpty() ? latest : unexplained.first();
         long revision = Math.max(compacted, highest - (random.nextBoolean() ? 0 : random.nextInt(KvQuestions.RECENT)));
-        return compact(revision, random);
+        return random.nextBoolean() ? compact(revision, random) : compactBeforeAnOlderOne(revision, random);
+    }
+
+    /** A second compaction follows at once. Its answer does not matter, because it must change nothing in the end. */
+    private static Attempt compactBeforeAnOlderOne(long revision, RandomGenerator random) {
+        var request = CompactionRequest.newBuilder().setRevision(revision).build();
+        long older = Math.max(1, revision - random.nextInt(1, KvQuestions.RECENT));
+        return StoreAttempts.of("Compact", request, Map.of("followedBy", older), (store, first) -> {
+            var answer = store.compact(first);
+            var unused = store.compact(first.toBuilder().setRevision(older).build());
+            return answer;
+        });
     }
 
     private static Attempt compact(long revision, RandomGenerator random) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Draws streams of up to three watches with all their options, of which the client may cancel one. */
 final class WatchQuestions {
-    /** Far from the ids that the store chooses, so that only chosen ones collide. */
-    private static final long FIRST_CHOSEN_ID = 100;
+    /** The store counts from 0, so it must avoid the ids that the client has chosen. */
+    private static final long FIRST_CHOSEN_ID = 1;
 
     private static final int MOST_WATCHES = 3;
     private static final long SHORTEST_MILLIS = 20;
@@ -71,7 +71,7 @@ final class WatchQuestions {
     }
 
     private static long chosenId(RandomGenerator random) {
-        return FIRST_CHOSEN_ID + random.nextInt(MOST_WATCHES);
+        return FIRST_CHOSEN_ID + random.nextInt(MOST_WATCHES - 1);
     }
 
     private static Answer answer(long before, List<WatchResponse> responses) {

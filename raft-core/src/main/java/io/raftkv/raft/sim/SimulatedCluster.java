@@ -63,6 +63,9 @@ public final class SimulatedCluster<R> implements Cluster {
     /** The current server of each machine. */
     private final SortedMap<Long, SimulatedServer<R>> servers = new TreeMap<>();
 
+    /** Their ids, which are asked for after almost every event. */
+    private List<Long> ids = List.of();
+
     private long refusedStarts;
     private final Configuration firstConfiguration;
     private final List<AssertionError> errors = new ArrayList<>();
@@ -171,7 +174,7 @@ public final class SimulatedCluster<R> implements Cluster {
 
     @Override
     public List<Long> ids() {
-        return servers.values().stream().map(SimulatedServer::id).toList();
+        return ids;
     }
 
     @Override
@@ -266,6 +269,7 @@ public final class SimulatedCluster<R> implements Cluster {
 
     private void putInPlace(long id) {
         servers.put(machineOf(id), new SimulatedServer<>(id, simulation, trace, network, this::check, errors::add));
+        ids = servers.values().stream().map(SimulatedServer::id).toList();
         restart(id);
     }
 

@@ -1,9 +1,9 @@
 package io.raftkv.raft.sim;
 
-import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.sim.Trace.Loss;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 
 /** One direction between two servers. Messages on it are delayed, duplicated or lost. */
@@ -15,6 +15,7 @@ final class SimulatedLink {
     private final Simulation simulation;
     private final Trace trace;
     private final RandomGenerator random;
+    private final ObjLongConsumer<Parcel> departed;
     private final Consumer<Parcel> arrived;
     private LinkConditions conditions;
     private boolean cut;
@@ -22,9 +23,6 @@ final class SimulatedLink {
 
     /** Until when the link counts as bad because of messages that it has carried. */
     private long badUntil;
-
-    /** When the last of the forwarded proposals so far arrives. */
-    private long proposalsUntil;
 
     /** When periodic interruptions began, and how long each state lasts. */
     private long flapsSince;
@@ -36,12 +34,19 @@ final class SimulatedLink {
      */
     private final long[] laneFreeAt = new long[2];
 
-    /** A working link, which passes arriving messages to {@code arrived}. */
-    SimulatedLink(Link link, Simulation simulation, Trace trace, LinkConditions conditions, Consumer<Parcel> arrived) {
+    /** A working link, which tells {@code departed} when each message will arrive, and then passes it to {@code arrived}. */
+    SimulatedLink(
+            Link link,
+            Simulation simulation,
+            Trace trace,
+            LinkConditions conditions,
+            ObjLongConsumer<Parcel> departed,
+            Consumer<Parcel> arrived) {
         this.simulation = simulation;
         this.trace = trace;
         this.random = simulation.random(link.toString());
         this.conditions = conditions;
+        this.departed = departed;
         this.arrived = arrived;
     }
 
@@ -113,30 +118,15 @@ final class SimulatedLink {
         long delay = random.nextLong(
                 conditions.minDelay().toNanos(), conditions.maxDelay().toNanos() + 1);
         onTheWay++;
-        noteHarm(parcel, simulation.now() + nanosToSend + delay);
+        long arrival = simulation.now() + nanosToSend + delay;
+        if (!conditions.equals(LinkConditions.GOOD)) {
+            badUntil = Math.max(badUntil, arrival);
+        }
+        departed.accept(parcel, arrival);
         simulation.schedule(nanosToSend + delay, () -> {
             onTheWay--;
             arrive(parcel);
         });
-    }
-
-    /**
-     * Notes what can leave a proposal without its result. Even good conditions reorder messages, which TCP does not, and a
-     * leader drops proposals that were overtaken. A follower does not apply the entries that a snapshot contains.
-     */
-    private void noteHarm(Parcel parcel, long arrival) {
-        if (!conditions.equals(LinkConditions.GOOD)) {
-            badUntil = Math.max(badUntil, arrival);
-        }
-        if (parcel instanceof Parcel.OfSnapshot) {
-            badUntil = Math.max(badUntil, arrival + NANOS_PER_SECOND);
-        }
-        if (parcel instanceof Parcel.OfMessage(ForwardedProposals proposals)) {
-            if (arrival < proposalsUntil) {
-                badUntil = Math.max(badUntil, proposalsUntil + NANOS_PER_SECOND);
-            }
-            proposalsUntil = Math.max(proposalsUntil, arrival);
-        }
     }
 
     void arrive(Parcel parcel) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -25,6 +26,7 @@ public final class SimulatedNetwork {
     private final Set<Long> unplugged = new HashSet<>();
     private Predicate<Parcel> holds = parcel -> false;
     private final List<Parcel> held = new ArrayList<>();
+    private final List<ObjLongConsumer<Parcel>> observers = new ArrayList<>();
     private LinkConditions usualConditions = LinkConditions.GOOD;
     private long deliveredSnapshotParts;
 
@@ -125,10 +127,12 @@ public final class SimulatedNetwork {
         return links.values().stream().anyMatch(SimulatedLink::isBusy);
     }
 
-    /**
-     * Whether a link is neither cut nor interrupted, has good conditions, carries no message from worse times, and has neither
-     * reordered forwarded proposals nor carried a snapshot within the last second.
-     */
+    /** Tells an observer of each message that sets out from now on, and of the virtual time at which it is due. */
+    public void observe(ObjLongConsumer<Parcel> observer) {
+        observers.add(observer);
+    }
+
+    /** Whether a link is neither cut nor interrupted, has good conditions, and carries no message from worse times. */
     public boolean isGood(Link link) {
         return at(link).isGood();
     }
@@ -174,7 +178,12 @@ public final class SimulatedNetwork {
 
     private SimulatedLink at(Link link) {
         return links.computeIfAbsent(
-                link, unused -> new SimulatedLink(link, simulation, trace, usualConditions, this::arrived));
+                link,
+                unused -> new SimulatedLink(link, simulation, trace, usualConditions, this::departed, this::arrived));
+    }
+
+    private void departed(Parcel parcel, long arrival) {
+        observers.forEach(observer -> observer.accept(parcel, arrival));
     }
 
     private void arrived(Parcel parcel) {

@@ -1,0 +1,91 @@
+package io.raftkv.jepsen.sim;
+
+import static io.raftkv.jepsen.sim.DrillGround.KEY;
+import static io.raftkv.jepsen.sim.DrillGround.rpcOf;
+
+import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
+import io.raftkv.client.proto.etcdserverpb.CompactionResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
+import io.raftkv.client.proto.v3electionpb.CampaignRequest;
+import io.raftkv.client.proto.v3electionpb.CampaignResponse;
+import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
+import io.raftkv.client.proto.v3electionpb.LeaderRequest;
+import io.raftkv.jepsen.workload.Etcd;
+import io.raftkv.jepsen.workload.Rpc;
+import io.raftkv.jepsen.workload.Store;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A candidate and an observer wait at a follower that misses the end of the leader's lease. The others compact their
+ * stores and logs, so the follower catches up by a snapshot and never sees that event. Neither client may wait for ever.
+ */
+record CatchUpDrill(DrillGround ground) {
+
+    /** Much longer than the drill. */
+    private static final long TTL_SECONDS = 600;
+
+    /** Returns the first wrong answer. */
+    Optional<String> run() {
+        return newLease()
+                .flatMap(holder -> ground.answerTo(ground.leader(), store -> campaign(rpcOf(store), holder))
+                        .flatMap(won -> newLease())
+                        .flatMap(next -> missEnd(ground.followers().getFirst(), holder, next)));
+    }
+
+    private Optional<String> missEnd(long follower, long holder, long next) {
+        if (!ground.cluster().isRunning(follower)) {
+            return Optional.empty();
+        }
+        // If the follower restarts, this store answers nothing any more.
+        Store store = ground.servers().store(follower);
+        var election = LeaderRequest.newBuilder().setName(Etcd.bytes(KEY));
+        var turn = campaign(rpcOf(store), next);
+        var news = rpcOf(store)
+                .open(ElectionGrpc.getObserveMethod(), election.build())
+                .until(report -> report.getKv().getLease() == next);
+        ground.simulation().runFor(Calm.INTERVAL);
+        ground.isolate(follower);
+        if (ground.answerTo(ground.leader(), leader -> revokeAndCompact(leader, holder))
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        ground.compactLog(ground.leader());
+        ground.heal();
+        if (ground.await(store.range(Etcd.get(KEY))).isEmpty()) {
+            return Optional.empty();
+        }
+        boolean hasWon = ground.await(turn).isPresent();
+        if (hasWon) {
+            var unused = ground.await(news);
+        }
+        if ((turn.isDone() && (news.isDone() || !hasWon))
+                || ground.await(store.range(Etcd.get(KEY))).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of((hasWon ? "an observer" : "a candidate") + " still waits at S" + follower
+                + ", although the lease of the former leader ended while that server was cut off, and the server has"
+                + " caught up since");
+    }
+
+    private Optional<Long> newLease() {
+        var request = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
+        return ground.answerTo(ground.leader(), store -> store.grantLease(request))
+                .map(LeaseGrantResponse::getID);
+    }
+
+    private static CompletableFuture<CampaignResponse> campaign(Rpc rpc, long lease) {
+        var request = CampaignRequest.newBuilder().setName(Etcd.bytes(KEY)).setLease(lease);
+        return rpc.open(ElectionGrpc.getCampaignMethod(), request.build()).first();
+    }
+
+    private static CompletableFuture<CompactionResponse> revokeAndCompact(Store store, long lease) {
+        return store.revokeLease(LeaseRevokeRequest.newBuilder().setID(lease).build())
+                .thenCompose(revoked -> store.put(Etcd.put(KEY, "3")))
+                .thenCompose(put -> store.compact(CompactionRequest.newBuilder()
+                        .setRevision(put.getHeader().getRevision())
+                        .build()));
+    }
+}
