@@ -77,6 +77,12 @@ public final class Client {
             String request,
             Function<Store, CompletableFuture<T>> action,
             Function<? super T, String> text) {
+        return ask(server.name(), request, () -> action.apply(server.store()), text);
+    }
+
+    /** The same for any process of the scene, by its name. */
+    public <T> Reply<T> ask(
+            String server, String request, Supplier<CompletableFuture<T>> action, Function<? super T, String> text) {
         if (requestsLeft == 0) {
             scene.happened(name, "crashes");
             throw new Crashed(name);
@@ -84,12 +90,12 @@ public final class Client {
         requestsLeft--;
         long begin = scene.simulation().now();
         var reply = new CompletableFuture<T>();
-        scene.send(name, server.name(), request, () -> {
-            var unused = action.apply(server.store()).whenComplete((answer, failure) -> {
+        scene.send(name, server, request, () -> {
+            var unused = action.get().whenComplete((answer, failure) -> {
                 String said = failure == null
                         ? text.apply(answer)
                         : "no: " + RaftNode.causeOf(failure).getMessage();
-                scene.send(server.name(), name, said, () -> {
+                scene.send(server, name, said, () -> {
                     if (failure == null) {
                         reply.complete(answer);
                     } else {

@@ -75,6 +75,11 @@ public final class Scene {
         return new StoreCluster(this, name, 3, Build.CORRECT).server(1);
     }
 
+    /** Starts machines S1 to S4 with three partitions. */
+    public PartitionedCluster partitions() {
+        return new PartitionedCluster(this);
+    }
+
     /** Adds a client. */
     public Client client(String name) {
         processes.add(name);
@@ -102,9 +107,10 @@ public final class Scene {
     /** Does something that the reader does not see. */
     public void offstage(Runnable action) {
         long from = simulation.now();
+        boolean wasOffstage = isOffstage;
         isOffstage = true;
         action.run();
-        isOffstage = false;
+        isOffstage = wasOffstage;
         hidden.add(new Interval(from, simulation.now()));
     }
 

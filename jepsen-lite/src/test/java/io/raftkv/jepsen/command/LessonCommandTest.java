@@ -18,7 +18,7 @@ class LessonCommandTest {
     void withoutANameAllLessonsAreListedInOrder() {
         assertThat(run()).isZero();
         assertThat(out.toString(UTF_8).lines().filter(line -> line.matches("\\d .*")))
-                .hasSize(6)
+                .hasSize(7)
                 .first()
                 .asString()
                 .matches("1  replication-lag +Reads that go back in time +chapter 5");

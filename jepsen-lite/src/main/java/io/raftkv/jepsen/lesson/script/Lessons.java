@@ -13,7 +13,8 @@ public final class Lessons {
             new TwoStores(),
             new Clocks(),
             new MergeOrAgree(),
-            new CapAndPacelc());
+            new CapAndPacelc(),
+            new Partitioning());
 
     private Lessons() {}
 }

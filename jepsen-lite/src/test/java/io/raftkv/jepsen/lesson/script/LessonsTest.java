@@ -80,6 +80,25 @@ class LessonsTest {
     }
 
     @Test
+    void rangesMakeScansCheapAndHashesSpreadWritesExceptThoseOfAHotKey() {
+        assertThat(outcomes("partitioning")).startsWith("1", "only one", "3", "all three", "only one");
+        assertThat(steps("partitioning", Step.Measured.class)
+                        .findFirst()
+                        .orElseThrow()
+                        .rows())
+                .containsExactly(List.of("days 1 to 30", "10", "10", "10"), List.of("days 31 to 60", "0", "0", "30"));
+    }
+
+    @Test
+    void partitionThatMovesLosesNoWriteAndItsOldMachineRefusesRequests() {
+        assertThat(outcomes("partitioning")).endsWith("it is acknowledged", "none", "S3 refuses it");
+        assertThat(steps("partitioning", Step.Measured.class).toList().get(3).rows())
+                .extracting(row -> row.get(1) + " | " + row.get(2))
+                .containsExactly("S1 S2 S3 | none", "S1 S2 S3 | S4", "S1 S2 S3 S4 | none", "S1 S2 S4 | none");
+        assertThat(verdicts("partitioning")).containsExactly(GOOD, VIOLATION);
+    }
+
+    @Test
     void lessonEndsWithAMistakeThatACheckerHasNoticed() {
         assertThat(RECORDINGS.values()).allSatisfy(lesson -> {
             List<Step> last = lesson.scenes().getLast().steps();
