@@ -26,8 +26,11 @@ public final class CommonLevel {
     /** Users and roles. */
     public static final int AUTH = 4;
 
+    /** The catalog of keyspaces. */
+    public static final int KEYSPACES = 5;
+
     /** The level of this release. */
-    public static final int OWN = AUTH;
+    public static final int OWN = KEYSPACES;
 
     private final RaftNode<?> node;
     private final ReplicatedStore store;

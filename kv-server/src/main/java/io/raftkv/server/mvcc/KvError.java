@@ -37,6 +37,9 @@ public enum KvError {
     SESSIONS_NOT_READY(
             "FAILED_PRECONDITION",
             "raft-kv: some members run a version that does not support sessions; upgrade them first"),
+    KEYSPACES_NOT_READY(
+            "FAILED_PRECONDITION",
+            "raft-kv: some members run a version that does not support keyspaces; upgrade them first"),
     WRITE_ABANDONED("OUT_OF_RANGE", "raft-kv: the client of this session no longer waits for this write"),
     SESSION_TOO_BUSY(
             "RESOURCE_EXHAUSTED", "raft-kv: too many unanswered writes in this session; wait for some of the answers"),

@@ -35,7 +35,8 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
         LEASES(2),
         SESSIONS(3),
         ALARMS(4),
-        AUTH(5);
+        AUTH(5),
+        CATALOG(6);
 
         private final long version;
 

@@ -146,7 +146,7 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
             case MEMBER_ATTRIBUTES, RETIRE_MEMBER, CLAIM_MEMBER, JUDGE_LEASES, SET_TOKEN_KEY -> {
                 // Only members propose these.
             }
-            case RENEW_LEASES, OPEN_SESSION, ALARM -> {
+            case RENEW_LEASES, OPEN_SESSION, ALARM, CHANGE_CATALOG -> {
                 // Checked by the member that proposes them, because they neither read nor change any key.
             }
             case SESSION_WRITE -> {

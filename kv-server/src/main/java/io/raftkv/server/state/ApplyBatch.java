@@ -17,6 +17,9 @@ import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.CatalogException;
+import io.raftkv.server.catalog.CatalogRecords;
 import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.BatchLeases;
 import io.raftkv.server.mvcc.Compaction;
@@ -31,6 +34,8 @@ import io.raftkv.server.mvcc.RevisionWriter;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.TxnRunner;
 import io.raftkv.server.proto.Caller;
+import io.raftkv.server.proto.CatalogAnswer;
+import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.ClaimMember;
 import io.raftkv.server.proto.ClaimMemberAnswer;
 import io.raftkv.server.proto.InternalRequest;
@@ -74,6 +79,7 @@ public final class ApplyBatch implements AutoCloseable {
     private final StoreState.Format format;
     private final int deletesPerStep;
     private AuthState auth;
+    private Catalog catalog;
     private boolean committed;
     private long revision;
     private long compactedRevision;
@@ -99,6 +105,7 @@ public final class ApplyBatch implements AutoCloseable {
         this.sessions = new Sessions(transaction);
         this.format = state.format();
         this.auth = store.auth();
+        this.catalog = store.catalog();
         this.revision = state.revision();
         this.compactedRevision = state.compactedRevision();
         this.alarms = store.alarms();
@@ -136,6 +143,18 @@ public final class ApplyBatch implements AutoCloseable {
                 .setEnabled(auth.isEnabled())
                 .setAuthRevision(auth.revision())
                 .build();
+    }
+
+    /** Changes the catalog of keyspaces, or answers why not. Creates no revision. */
+    CatalogAnswer change(CatalogChange change) {
+        try {
+            var next = catalog.after(change);
+            CatalogRecords.replace(transaction, catalog, next);
+            catalog = next;
+            return CatalogAnswer.getDefaultInstance();
+        } catch (CatalogException refused) {
+            return refused.toAnswer();
+        }
     }
 
     /** Puts a key. */
@@ -344,12 +363,14 @@ public final class ApplyBatch implements AutoCloseable {
     public void commit(long appliedIndex) {
         var written = format.atLeast(leases.haveChanged() ? StoreState.Format.LEASES : StoreState.Format.KEYS)
                 .atLeast(sessions.haveChanged() ? StoreState.Format.SESSIONS : StoreState.Format.KEYS)
-                .atLeast(alarmsHaveChanged ? StoreState.Format.ALARMS : StoreState.Format.KEYS);
+                .atLeast(alarmsHaveChanged ? StoreState.Format.ALARMS : StoreState.Format.KEYS)
+                .atLeast(catalog.isUsed() ? StoreState.Format.CATALOG : StoreState.Format.KEYS);
         var state =
                 new StoreState(revision, compactedRevision, appliedIndex, written).withAuthChangedAt(auth.changedAt());
         transaction.put(Space.META, StoreState.KEY, state.encode());
         store.commit(transaction, events, leases, alarms, state, auth);
         committed = true;
+        store.publish(catalog);
         if (retires) {
             store.announceRetirement();
         }

@@ -16,6 +16,7 @@ import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.proto.Caller;
+import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.SessionOutcome;
 import io.raftkv.server.proto.SessionWrite;
@@ -178,6 +179,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
             case OPEN_SESSION -> batch.open(request.getOpenSession(), index);
             case SESSION_WRITE -> executeOnce(batch, caller, request.getSessionWrite(), index, answer);
             case ALARM -> batch.alarm(request.getAlarm());
+            case CHANGE_CATALOG -> batch.change(request.getChangeCatalog());
             case AUTH_ENABLE,
                     AUTH_DISABLE,
                     USER_ADD,
@@ -232,7 +234,9 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         } catch (InvalidProtocolBufferException e) {
             throw new StorageException(undecodable(command, e.toString()), e);
         }
-        if (request.getRequestCase() == InternalRequest.RequestCase.REQUEST_NOT_SET) {
+        if (request.getRequestCase() == InternalRequest.RequestCase.REQUEST_NOT_SET
+                || (request.hasChangeCatalog()
+                        && request.getChangeCatalog().getChangeCase() == CatalogChange.ChangeCase.CHANGE_NOT_SET)) {
             throw new StorageException(undecodable(command, "it contains no request that this version supports"));
         }
         return request;

@@ -10,6 +10,8 @@ import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.CatalogRecords;
 import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.BatchLeases;
 import io.raftkv.server.mvcc.Compaction;
@@ -41,6 +43,7 @@ import io.raftkv.server.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +85,8 @@ public final class MvccStore {
             revision -> ResponseHeader.newBuilder().setRevision(revision).build();
     private volatile int leaseCount;
     private volatile ActiveAlarms alarms;
+    private volatile Catalog catalog;
+    private final List<Runnable> catalogListeners = new CopyOnWriteArrayList<>();
 
     /**
      * Held while leases change and the listener is notified. Otherwise, a listener that is being registered could be
@@ -114,6 +119,7 @@ public final class MvccStore {
             this.compaction = new Compaction(store, view, limits.recordsPerStep());
             this.leaseCount = LeaseRecords.all(view).size();
             this.alarms = ActiveAlarms.of(view);
+            this.catalog = CatalogRecords.read(view);
         }
     }
 
@@ -164,6 +170,7 @@ public final class MvccStore {
             try (var view = store.view()) {
                 state = StoreState.of(view);
                 alarms = ActiveAlarms.of(view);
+                publish(CatalogRecords.read(view));
             }
             settled = state;
         });
@@ -206,6 +213,23 @@ public final class MvccStore {
 
     void announceRetirement() {
         retirementListener.run();
+    }
+
+    /** The catalog of keyspaces, as far as this member has applied the log. After a crash it may be an earlier one. */
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** Adds a listener that the applier calls after each change of {@link #catalog()}. It must not block. */
+    public void onCatalogChange(Runnable added) {
+        catalogListeners.add(added);
+    }
+
+    void publish(Catalog next) {
+        if (!next.equals(catalog)) {
+            catalog = next;
+            catalogListeners.forEach(Runnable::run);
+        }
     }
 
     /** Sets how the header of a response is made from its revision. By default, it contains only the revision. */

@@ -28,6 +28,7 @@ public final class SpaceNeeded {
             case DELETE_RANGE, COMPACTION, REVOKE_LEASE, RENEW_LEASES, JUDGE_LEASES, ALARM -> 0;
             case MEMBER_ATTRIBUTES, RETIRE_MEMBER, CLAIM_MEMBER ->
                 0; // adding a member with a larger disk may solve the problem
+            case CHANGE_CATALOG -> 0; // so may moving or removing a keyspace
             case OPEN_SESSION -> 0; // the next write may be a deletion
             case AUTH_ENABLE,
                     AUTH_DISABLE,

@@ -103,6 +103,7 @@ public final class NaiveModel {
                         OPEN_SESSION,
                         SESSION_WRITE,
                         ALARM,
+                        CHANGE_CATALOG,
                         AUTH_ENABLE,
                         AUTH_DISABLE,
                         USER_ADD,

@@ -1,0 +1,151 @@
+package io.raftkv.server.catalog;
+
+import io.raftkv.server.proto.CatalogChange;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All keyspaces but the first, and the machines that carry them. Immutable.
+ *
+ * <p>Groups and replicas get their ids from one counter, so no id is ever used twice. Even an old catalog therefore
+ * knows for certain that something {@linkplain #hasIssued was removed}.
+ */
+public final class Catalog {
+
+    /** The name of the first keyspace. */
+    public static final String FIRST_NAME = "default";
+
+    /** The group of the first keyspace. */
+    public static final long FIRST_GROUP = 1;
+
+    /** The maximum number of keyspaces besides the first. It must be the same on all members. */
+    public static final int MAX_KEYSPACES = 1000;
+
+    /** The maximum number of replicas that a keyspace can ask for. */
+    public static final int MAX_REPLICAS = 7;
+
+    /** The catalog of a cluster that has never had another keyspace. */
+    public static final Catalog EMPTY = new Catalog(FIRST_GROUP, new TreeMap<>(), new TreeMap<>());
+
+    private final long lastId;
+    private final SortedMap<Long, Keyspace> keyspaces;
+    private final SortedMap<Long, Machine> machines;
+
+    /** Takes ownership of the maps. */
+    Catalog(long lastId, SortedMap<Long, Keyspace> keyspaces, SortedMap<Long, Machine> machines) {
+        this.lastId = lastId;
+        this.keyspaces = keyspaces;
+        this.machines = machines;
+    }
+
+    /**
+     * The catalog after a change.
+     *
+     * @throws CatalogException if the change is invalid, or no longer fits
+     */
+    public Catalog after(CatalogChange change) {
+        return new CatalogRules(this).apply(change);
+    }
+
+    /** Whether anything was ever recorded. */
+    public boolean isUsed() {
+        return lastId > FIRST_GROUP || !machines.isEmpty();
+    }
+
+    /** Whether a group or a replica has got this id. If so, and it is not listed, it was removed for good. */
+    public boolean hasIssued(long id) {
+        return id > FIRST_GROUP && id <= lastId;
+    }
+
+    /** The keyspaces, from the oldest to the newest. */
+    public Collection<Keyspace> keyspaces() {
+        return Collections.unmodifiableCollection(keyspaces.values());
+    }
+
+    /** The keyspace with this group id, or null. */
+    public @Nullable Keyspace keyspace(long group) {
+        return keyspaces.get(group);
+    }
+
+    /** The keyspace with this name, or null. Searches all of them. */
+    public @Nullable Keyspace named(String name) {
+        for (Keyspace keyspace : keyspaces.values()) {
+            if (keyspace.name().equals(name)) {
+                return keyspace;
+            }
+        }
+        return null;
+    }
+
+    /** The machines that have a record, ordered by id. */
+    public Collection<Machine> machines() {
+        return Collections.unmodifiableCollection(machines.values());
+    }
+
+    /** The machine with this member id; one that has not reported if it has no record. */
+    public Machine machine(long id) {
+        Machine known = machines.get(id);
+        return known == null ? Machine.unknown(id) : known;
+    }
+
+    long lastId() {
+        return lastId;
+    }
+
+    SortedMap<Long, Keyspace> keyspacesByGroup() {
+        return keyspaces;
+    }
+
+    SortedMap<Long, Machine> machinesById() {
+        return machines;
+    }
+
+    Catalog with(Keyspace keyspace) {
+        var next = new TreeMap<>(keyspaces);
+        next.put(keyspace.group(), keyspace);
+        long highest =
+                keyspace.replicas().stream().mapToLong(Assignment::server).reduce(keyspace.group(), Math::max);
+        return new Catalog(Math.max(lastId, highest), next, machines);
+    }
+
+    Catalog with(Machine machine) {
+        var next = new TreeMap<>(machines);
+        next.put(machine.id(), machine);
+        return new Catalog(lastId, keyspaces, next);
+    }
+
+    Catalog withoutKeyspace(long group) {
+        var next = new TreeMap<>(keyspaces);
+        next.remove(group);
+        return new Catalog(lastId, next, machines);
+    }
+
+    Catalog withoutMachine(long id) {
+        var next = new TreeMap<>(machines);
+        next.remove(id);
+        return new Catalog(lastId, keyspaces, next);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other
+                || (other instanceof Catalog that
+                        && lastId == that.lastId
+                        && keyspaces.equals(that.keyspaces)
+                        && machines.equals(that.machines));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(lastId, keyspaces, machines);
+    }
+
+    @Override
+    public String toString() {
+        return "catalog of " + keyspaces.values() + " on " + machines.values();
+    }
+}

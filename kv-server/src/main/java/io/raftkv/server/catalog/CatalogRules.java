@@ -1,0 +1,201 @@
+package io.raftkv.server.catalog;
+
+import static io.raftkv.server.catalog.CatalogException.Kind.ALREADY_EXISTS;
+import static io.raftkv.server.catalog.CatalogException.Kind.FAILED_PRECONDITION;
+import static io.raftkv.server.catalog.CatalogException.Kind.INVALID_ARGUMENT;
+import static io.raftkv.server.catalog.CatalogException.Kind.NOT_FOUND;
+
+import io.raftkv.server.catalog.Assignment.Stage;
+import io.raftkv.server.proto.CatalogChange;
+import io.raftkv.server.proto.StoredMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * How a command changes the catalog. Its sender may have known an older catalog, or may repeat it, so each command is
+ * checked against the current one. These rules are part of the state machine, and must be the same on all members.
+ */
+record CatalogRules(Catalog catalog) {
+
+    private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
+
+    Catalog apply(CatalogChange change) {
+        return switch (change.getChangeCase()) {
+            case ADD -> catalog.with(add(change.getAdd()));
+            case REMOVE -> catalog.withoutKeyspace(keyspace(change.getRemove()).group());
+            case FOUND -> catalog.with(found(change.getFound()));
+            case MOVE -> catalog.with(move(change.getMove()));
+            case REPORT -> catalog.with(report(change.getReport()));
+            case PREFER -> catalog.with(prefer(change.getPrefer()));
+            case DESCRIBE -> catalog.with(describe(change.getDescribe()));
+            case JUDGE -> catalog.with(judge(change.getJudge()));
+            case DRAIN -> catalog.with(drain(change.getDrain()));
+            case FORGET -> catalog.withoutMachine(change.getForget());
+            case CHANGE_NOT_SET -> throw new CatalogException(INVALID_ARGUMENT, "the change is empty");
+        };
+    }
+
+    private Keyspace add(CatalogChange.Add add) {
+        String name = add.getName();
+        require(
+                DNS_LABEL.matcher(name).matches(),
+                INVALID_ARGUMENT,
+                "the name of a keyspace must be a DNS label: 1 to 63 lower-case letters, digits and inner hyphens");
+        require(
+                !name.equals(Catalog.FIRST_NAME) && catalog.named(name) == null,
+                ALREADY_EXISTS,
+                "keyspace " + name + " already exists");
+        require(
+                add.getReplicas() >= 1 && add.getReplicas() <= Catalog.MAX_REPLICAS,
+                INVALID_ARGUMENT,
+                "a keyspace can have 1 to " + Catalog.MAX_REPLICAS + " replicas");
+        require(add.getQuotaBytes() >= 0, INVALID_ARGUMENT, "the quota must not be negative");
+        require(
+                catalog.keyspaces().size() < Catalog.MAX_KEYSPACES,
+                FAILED_PRECONDITION,
+                "the cluster has reached its limit of " + Catalog.MAX_KEYSPACES + " keyspaces; remove one first");
+        return new Keyspace(
+                catalog.lastId() + 1,
+                name,
+                add.getReplicas(),
+                add.getQuotaBytes(),
+                new TreeMap<>(),
+                List.of(),
+                0,
+                0,
+                0);
+    }
+
+    /** Happens only once: a second set of founders would be a second, empty keyspace. */
+    private Keyspace found(CatalogChange.Found found) {
+        Keyspace old = keyspace(found.getGroup());
+        require(old.founders().isEmpty(), FAILED_PRECONDITION, "keyspace " + old.name() + " is already placed");
+        require(
+                found.getMachinesCount() >= 1 && found.getMachinesCount() <= old.wantedReplicas(),
+                INVALID_ARGUMENT,
+                "keyspace " + old.name() + " needs 1 to " + old.wantedReplicas() + " founders");
+        var founders = new TreeMap<Long, Long>();
+        var replicas = new ArrayList<Assignment>();
+        for (long machine : found.getMachinesList()) {
+            requirePlace(replicas, machine);
+            long server = catalog.lastId() + 1 + replicas.size();
+            founders.put(server, machine);
+            replicas.add(Assignment.planned(server, machine, false));
+        }
+        return new Keyspace(
+                old.group(),
+                old.name(),
+                old.wantedReplicas(),
+                old.quotaBytes(),
+                founders,
+                replicas,
+                0,
+                0,
+                founders.firstKey());
+    }
+
+    private Keyspace move(CatalogChange.Move move) {
+        Keyspace keyspace = keyspace(move.getGroup());
+        require(
+                !keyspace.founders().isEmpty(),
+                FAILED_PRECONDITION,
+                "keyspace " + keyspace.name() + " is not placed yet");
+        if (move.getServer() != 0) {
+            Assignment old = replica(keyspace, move.getServer());
+            require(!old.isLeaving(), FAILED_PRECONDITION, "that replica is already leaving");
+            require(!move.getReason().isEmpty(), INVALID_ARGUMENT, "a move needs a reason");
+            keyspace = keyspace.with(old.leaving(move.getReason()));
+            if (move.getTo() == 0) {
+                require(old.isLost(), FAILED_PRECONDITION, "only a lost replica leaves without a successor");
+                return keyspace;
+            }
+        }
+        require(
+                keyspace.staying().size() < keyspace.wantedReplicas(),
+                FAILED_PRECONDITION,
+                "keyspace " + keyspace.name() + " has all its replicas");
+        requirePlace(keyspace.replicas(), move.getTo());
+        return keyspace.with(Assignment.planned(catalog.lastId() + 1, move.getTo(), move.getByHand()));
+    }
+
+    /** A replica that is leaving still occupies its machine, but not its failure domain. */
+    private void requirePlace(List<Assignment> others, long id) {
+        Machine machine = catalog.machine(id);
+        require(machine.hasReported(), FAILED_PRECONDITION, "that machine has not reported yet; is it running?");
+        require(!machine.draining(), FAILED_PRECONDITION, "that machine is drained; undrain it first");
+        for (Assignment other : others) {
+            require(other.machine() != id, FAILED_PRECONDITION, "that machine already has a replica of the keyspace");
+            require(
+                    other.isLeaving() || !machine.failsWith(catalog.machine(other.machine())),
+                    FAILED_PRECONDITION,
+                    "the keyspace already has a replica in failure domain " + machine.failureDomain());
+        }
+    }
+
+    private Keyspace report(CatalogChange.Report report) {
+        Keyspace keyspace = keyspace(report.getGroup());
+        Assignment replica = replica(keyspace, report.getServer());
+        return switch (report.getEvent()) {
+            case CREATED -> replica.stage() == Stage.PLANNED ? keyspace.with(replica.at(Stage.CREATED)) : keyspace;
+            case VOTES -> replica.stage() == Stage.CREATED ? keyspace.with(replica.at(Stage.VOTER)) : keyspace;
+            case LEADS ->
+                report.getTerm() > keyspace.term()
+                        ? keyspace.withLeadership(replica.server(), report.getTerm(), keyspace.preferred())
+                        : keyspace;
+            case LOST -> keyspace.with(replica.withTrouble(report.getTrouble()));
+            case RECOVERED -> keyspace.with(replica.withTrouble(""));
+            case LEFT -> replica.isLeaving() ? keyspace.without(replica) : keyspace;
+            case NOTHING, UNRECOGNIZED -> throw new CatalogException(INVALID_ARGUMENT, "the report is empty");
+        };
+    }
+
+    private Keyspace prefer(CatalogChange.Prefer prefer) {
+        Keyspace keyspace = keyspace(prefer.getGroup());
+        if (prefer.getServer() != 0) {
+            Assignment replica = replica(keyspace, prefer.getServer());
+            require(!replica.isLeaving() && !replica.isLost(), FAILED_PRECONDITION, "that replica cannot lead");
+        }
+        return keyspace.withLeadership(keyspace.leader(), keyspace.term(), prefer.getServer());
+    }
+
+    private Machine describe(StoredMachine told) {
+        Machine old = catalog.machine(told.getId());
+        return new Machine(old.id(), true, told.getFailureDomain(), told.getRoomBytes(), old.health(), old.draining());
+    }
+
+    private Machine judge(StoredMachine told) {
+        Machine old = catalog.machine(told.getId());
+        var health = CatalogRecords.decode(told).health();
+        return new Machine(old.id(), old.hasReported(), old.failureDomain(), old.roomBytes(), health, old.draining());
+    }
+
+    private Machine drain(StoredMachine told) {
+        Machine old = catalog.machine(told.getId());
+        return new Machine(
+                old.id(), old.hasReported(), old.failureDomain(), old.roomBytes(), old.health(), told.getDraining());
+    }
+
+    private Keyspace keyspace(long group) {
+        Keyspace keyspace = catalog.keyspace(group);
+        if (keyspace == null) {
+            throw new CatalogException(NOT_FOUND, "the keyspace was removed");
+        }
+        return keyspace;
+    }
+
+    private static Assignment replica(Keyspace keyspace, long server) {
+        Assignment replica = keyspace.replica(server);
+        if (replica == null) {
+            throw new CatalogException(NOT_FOUND, "the replica was removed");
+        }
+        return replica;
+    }
+
+    private static void require(boolean condition, CatalogException.Kind kind, String reason) {
+        if (!condition) {
+            throw new CatalogException(kind, reason);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.raftkv.server.catalog;
+
+import io.raftkv.server.proto.CatalogChange;
+import io.raftkv.server.proto.CatalogChange.Report;
+import io.raftkv.server.proto.StoredMachine;
+import java.util.List;
+
+/** The commands that change a {@link Catalog}. Replicas are named by server id, and machines by member id. */
+public final class Changes {
+
+    private static final int MAX_TROUBLE_CHARS = 300;
+
+    private Changes() {}
+
+    /** Adds a keyspace, which the controller then places. */
+    public static CatalogChange add(String name, int replicas, long quotaBytes) {
+        var add = CatalogChange.Add.newBuilder()
+                .setName(name)
+                .setReplicas(replicas)
+                .setQuotaBytes(quotaBytes);
+        return CatalogChange.newBuilder().setAdd(add).build();
+    }
+
+    /** Removes a keyspace. */
+    public static CatalogChange remove(long group) {
+        return CatalogChange.newBuilder().setRemove(group).build();
+    }
+
+    /** Places the first replicas of a keyspace. The one on the first machine should lead. */
+    public static CatalogChange found(long group, List<Long> machines) {
+        var found = CatalogChange.Found.newBuilder().setGroup(group).addAllMachines(machines);
+        return CatalogChange.newBuilder().setFound(found).build();
+    }
+
+    /**
+     * Replaces a replica by a new one.
+     *
+     * @param server 0 to add a replica that is missing
+     * @param to 0 to give up a lost replica without a successor
+     */
+    public static CatalogChange move(long group, long server, long to, String reason) {
+        var move = CatalogChange.Move.newBuilder()
+                .setGroup(group)
+                .setServer(server)
+                .setTo(to)
+                .setReason(reason);
+        return CatalogChange.newBuilder().setMove(move).build();
+    }
+
+    /** Like {@link #move}, at the request of an operator. */
+    public static CatalogChange moveByHand(long group, long server, long to) {
+        var change = move(group, server, to, "an operator has moved it").toBuilder();
+        change.getMoveBuilder().setByHand(true);
+        return change.build();
+    }
+
+    /** Reports an event that has no details. */
+    public static CatalogChange report(long group, long server, Report.Event event) {
+        return report(group, server, Report.newBuilder().setEvent(event));
+    }
+
+    private static CatalogChange report(long group, long server, Report.Builder report) {
+        return CatalogChange.newBuilder()
+                .setReport(report.setGroup(group).setServer(server))
+                .build();
+    }
+
+    /** Reports that a replica leads. */
+    public static CatalogChange leads(long group, long server, long term) {
+        return report(
+                group, server, Report.newBuilder().setEvent(Report.Event.LEADS).setTerm(term));
+    }
+
+    /** Reports why a replica cannot run. A long text is cut off. */
+    public static CatalogChange lost(long group, long server, String trouble) {
+        String text = trouble.substring(0, Math.min(trouble.length(), MAX_TROUBLE_CHARS));
+        return report(
+                group, server, Report.newBuilder().setEvent(Report.Event.LOST).setTrouble(text));
+    }
+
+    /** Asks a replica to take over the leadership; with 0, withdraws that request. */
+    public static CatalogChange prefer(long group, long server) {
+        var prefer = CatalogChange.Prefer.newBuilder().setGroup(group).setServer(server);
+        return CatalogChange.newBuilder().setPrefer(prefer).build();
+    }
+
+    /** Records what a machine says about itself. */
+    public static CatalogChange describe(long machine, String failureDomain, long roomBytes) {
+        var told = machine(machine).setFailureDomain(failureDomain).setRoomBytes(roomBytes);
+        return CatalogChange.newBuilder().setDescribe(told).build();
+    }
+
+    /** Records whether a machine answers. */
+    public static CatalogChange judge(long machine, Machine.Health health) {
+        var told = machine(machine).setHealth(StoredMachine.Health.valueOf(health.name()));
+        return CatalogChange.newBuilder().setJudge(told).build();
+    }
+
+    /** Asks that a machine has no replicas. */
+    public static CatalogChange drain(long machine) {
+        return CatalogChange.newBuilder()
+                .setDrain(machine(machine).setDraining(true))
+                .build();
+    }
+
+    /** Lets a machine have replicas again. */
+    public static CatalogChange undrain(long machine) {
+        return CatalogChange.newBuilder().setDrain(machine(machine)).build();
+    }
+
+    /** Deletes the record of a machine that is no longer a member. */
+    public static CatalogChange forget(long machine) {
+        return CatalogChange.newBuilder().setForget(machine).build();
+    }
+
+    private static StoredMachine.Builder machine(long id) {
+        return StoredMachine.newBuilder().setId(id);
+    }
+}

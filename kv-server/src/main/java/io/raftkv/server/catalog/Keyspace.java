@@ -1,0 +1,115 @@
+package io.raftkv.server.catalog;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A keyspace in the catalog.
+ *
+ * @param group the id of its Raft group, above 1
+ * @param name a DNS label
+ * @param wantedReplicas how many replicas it should have
+ * @param quotaBytes the maximum size of its store; 0 for that of the first keyspace
+ * @param founders the first configuration of its group, as machines by server id. Empty until the controller has placed
+ *     the keyspace; never changes afterwards
+ * @param replicas at most one for each machine, from the oldest to the newest
+ * @param leader the replica that has last reported that it leads; 0 if none has, or if it has left
+ * @param term the term of that report; 0 until the keyspace has had a leader
+ * @param preferred the replica that should take over the leadership; 0 if there is none, or once it has done so
+ */
+public record Keyspace(
+        long group,
+        String name,
+        int wantedReplicas,
+        long quotaBytes,
+        SortedMap<Long, Long> founders,
+        List<Assignment> replicas,
+        long leader,
+        long term,
+        long preferred) {
+
+    /** Copies the collections. */
+    public Keyspace {
+        founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
+        replicas = List.copyOf(replicas);
+    }
+
+    /** The replica with this server id, or null. */
+    public @Nullable Assignment replica(long server) {
+        return replicas.stream()
+                .filter(each -> each.server() == server)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The replica on this machine, or null. */
+    public @Nullable Assignment replicaOn(long machine) {
+        for (Assignment replica : replicas) {
+            if (replica.machine() == machine) {
+                return replica;
+            }
+        }
+        return null;
+    }
+
+    /** The replicas that are not leaving. */
+    public List<Assignment> staying() {
+        return replicas.stream().filter(each -> !each.isLeaving()).toList();
+    }
+
+    /** Whether a replica counts for the majority. A founder does so even before it has started. */
+    public boolean votes(Assignment replica) {
+        return replica.stage() == Assignment.Stage.VOTER || founders.containsKey(replica.server());
+    }
+
+    /** Whether a replica is joining or leaving. */
+    public boolean isMoving() {
+        return replicas.stream().anyMatch(each -> each.isLeaving() || !votes(each));
+    }
+
+    /** Adds a replica, or replaces the one with its id. */
+    Keyspace with(Assignment replica) {
+        return withReplicas(
+                replica(replica.server()) == null
+                        ? Stream.concat(replicas.stream(), Stream.of(replica))
+                        : replicas.stream().map(each -> each.server() == replica.server() ? replica : each));
+    }
+
+    Keyspace without(Assignment replica) {
+        return withReplicas(replicas.stream().filter(each -> each.server() != replica.server()));
+    }
+
+    private Keyspace withReplicas(Stream<Assignment> replicasFromNowOn) {
+        var next = replicasFromNowOn.toList();
+        boolean keepsLeader = next.stream().anyMatch(each -> each.server() == leader);
+        boolean keepsPreferred =
+                next.stream().anyMatch(each -> each.server() == preferred && !each.isLeaving() && !each.isLost());
+        return new Keyspace(
+                group,
+                name,
+                wantedReplicas,
+                quotaBytes,
+                founders,
+                next,
+                keepsLeader ? leader : 0,
+                term,
+                keepsPreferred ? preferred : 0);
+    }
+
+    Keyspace withLeadership(long newLeader, long newTerm, long newPreferred) {
+        return new Keyspace(
+                group,
+                name,
+                wantedReplicas,
+                quotaBytes,
+                founders,
+                replicas,
+                newLeader,
+                newTerm,
+                newPreferred == newLeader ? 0 : newPreferred);
+    }
+}

@@ -1,0 +1,39 @@
+package io.raftkv.server.catalog;
+
+/**
+ * A member of the first keyspace, as a place for replicas.
+ *
+ * @param id its member id
+ * @param hasReported whether it has told its failure domain and its room. Until then it gets no replica
+ * @param failureDomain the name of the machines that may fail together with it; empty if it fails alone
+ * @param roomBytes its free disk space, roughly
+ * @param health whether the leader of the first keyspace hears from it
+ * @param draining whether an operator wants it to have no replicas
+ */
+public record Machine(
+        long id, boolean hasReported, String failureDomain, long roomBytes, Health health, boolean draining) {
+
+    /** Whether the leader of the first keyspace hears from a machine. */
+    public enum Health {
+        /** It answers. */
+        UP,
+        /** It has not answered for some seconds, and gets no new replicas. */
+        SILENT,
+        /** It has not answered for so long that its replicas are replaced. */
+        GONE
+    }
+
+    static Machine unknown(long id) {
+        return new Machine(id, false, "", 0, Health.UP, false);
+    }
+
+    /** Whether it answers. */
+    public boolean isUp() {
+        return health == Health.UP;
+    }
+
+    /** Whether the two may fail together, and so must not have replicas of the same keyspace. */
+    public boolean failsWith(Machine other) {
+        return id == other.id || (!failureDomain.isEmpty() && failureDomain.equals(other.failureDomain));
+    }
+}

@@ -1,0 +1,32 @@
+package io.raftkv.server.keyspace;
+
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.CatalogException;
+import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.proto.CatalogAnswer;
+import io.raftkv.server.proto.CatalogChange;
+import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.state.MvccStore;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * This machine's replica of the first keyspace, which has the catalog.
+ *
+ * @param node its node, whose id is that of the machine
+ * @param store its applied state
+ * @param requests proposes changes
+ */
+public record FirstKeyspace(RaftNode<?> node, MvccStore store, ReplicatedStore requests) {
+
+    /** The catalog with everything that was committed before this call. */
+    CompletableFuture<Catalog> latestCatalog() {
+        return node.read().thenApply(index -> store.catalog());
+    }
+
+    /** Completes when this machine's catalog contains the change. A refusal is a {@link CatalogException}. */
+    CompletableFuture<Void> record(CatalogChange change) {
+        var request = InternalRequest.newBuilder().setChangeCatalog(change).build();
+        return requests.propose(request, CatalogAnswer.class).thenAccept(CatalogException::throwIfRefused);
+    }
+}
