@@ -194,20 +194,13 @@ final class ExploreCommand implements Callable<Integer> {
 
     private Bounds bounds() {
         try {
-            return new Bounds(
-                    servers,
-                    terms,
-                    commands,
-                    reads,
-                    crashes,
-                    slowDisks,
-                    heartbeats,
-                    snapshots,
-                    changes,
-                    spares,
-                    transfers,
-                    leaseTicks,
-                    finallyWithin);
+            return new Bounds(servers, terms, commands, reads, crashes, slowDisks, heartbeats)
+                    .withSnapshots(snapshots)
+                    .withChanges(changes)
+                    .withSpares(spares)
+                    .withTransfers(transfers)
+                    .withLeaseTicks(leaseTicks)
+                    .withFinallyWithin(finallyWithin);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), e.getMessage(), e);
         }

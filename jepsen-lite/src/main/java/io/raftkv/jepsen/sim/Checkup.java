@@ -1,11 +1,14 @@
 package io.raftkv.jepsen.sim;
 
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
+import io.raftkv.client.proto.etcdserverpb.DeleteRangeResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
@@ -88,7 +91,8 @@ final class Checkup {
                 .thenCompose(this::useLease)
                 .thenCompose(done -> repeatWrite())
                 .thenCompose(done -> isThorough ? deleteMany() : CompletableFuture.completedFuture(null))
-                .thenCompose(done -> asked("delete").deleteRange(Etcd.delete(key)))
+                .thenCompose(done -> readDuring(
+                        asked("delete").deleteRange(Etcd.delete(key)).thenApply(DeleteRangeResponse::getHeader), false))
                 .thenCompose(deleted -> {
                     request = "watch";
                     return watched;
@@ -136,8 +140,7 @@ final class Checkup {
 
     private CompletableFuture<?> useLease(long lease) {
         var put = Etcd.put(key, "1").toBuilder().setLease(lease).build();
-        return asked("put with a lease")
-                .put(put)
+        return readDuring(asked("put with a lease").put(put).thenApply(PutResponse::getHeader), true)
                 .thenCompose(done -> asked("get").range(Etcd.get(key)))
                 .thenCompose(read -> {
                     require(
@@ -150,6 +153,22 @@ final class Checkup {
                 .thenCompose(other -> loseTurn(lease, other))
                 .thenCompose(done -> asked("get").range(Etcd.prefix(key)))
                 .thenAccept(read -> require(read.getCount() == 0, "keys are there although their lease was revoked"));
+    }
+
+    /** Reads the key while a write creates or deletes it. The read must see the write if and only if its revision says so. */
+    private CompletableFuture<?> readDuring(CompletableFuture<ResponseHeader> write, boolean creates) {
+        var read = store.range(Etcd.get(key).toBuilder().setSerializable(true).build());
+        return write.thenAcceptBoth(read, (written, seen) -> {
+            boolean isAfter = seen.getHeader().getRevision() >= written.getRevision();
+            require(
+                    (seen.getCount() > 0) == (isAfter == creates),
+                    "a read at revision %d %s a key that revision %d %s"
+                            .formatted(
+                                    seen.getHeader().getRevision(),
+                                    seen.getCount() > 0 ? "shows" : "lacks",
+                                    written.getRevision(),
+                                    creates ? "creates" : "deletes"));
+        });
     }
 
     /** Sends a request several times at once. A server may merge such requests, but must answer each. */

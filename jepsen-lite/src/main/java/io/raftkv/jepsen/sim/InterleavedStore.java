@@ -13,10 +13,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that lets something else happen just before each commit. On a real server, other threads read at that moment,
- * when the writer has changed its tables in memory but not yet the store.
+ * A store that lets something else happen before each step of a write. On a real server, other threads read at these
+ * moments, when the writer may have changed its tables in memory but not yet the store.
  */
-record InterleavedStore(OrderedStore store, Runnable beforeCommit) implements OrderedStore {
+record InterleavedStore(OrderedStore store, Runnable beforeStep) implements OrderedStore {
 
     @Override
     public Transaction begin() {
@@ -24,17 +24,19 @@ record InterleavedStore(OrderedStore store, Runnable beforeCommit) implements Or
         return new Transaction() {
             @Override
             public void commit() {
-                beforeCommit.run();
+                beforeStep.run();
                 transaction.commit();
             }
 
             @Override
             public void put(Space space, byte[] key, byte[] value) {
+                beforeStep.run();
                 transaction.put(space, key, value);
             }
 
             @Override
             public void delete(Space space, byte[] key) {
+                beforeStep.run();
                 transaction.delete(space, key);
             }
 

@@ -25,9 +25,10 @@ import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.upkeep.Alarms;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -47,6 +48,9 @@ final class Services {
     /** How long a client waits for a lock. */
     private static final long LOCK_PATIENCE_NANOS = Duration.ofMillis(1_500).toNanos();
 
+    /** About as many as the store needs for one key. */
+    private static final int STEPS_OF_A_WRITE = 6;
+
     /** How long a read waits for a write to come in the middle of. */
     private static final Duration NEXT_WRITE = Duration.ofMillis(20);
 
@@ -56,9 +60,14 @@ final class Services {
     private final Leases leases;
     private final Alarms alarms;
     private final Waiting waiting;
-    private final Queue<CompletableFuture<?>> interleaved = new ArrayDeque<>();
+
     private final ReplicatedStore replicated;
     private final Supplier<List<BindableService>> grpcServices;
+
+    /** The reads that wait, by the number of the writer's step before which they run. */
+    private final Map<Long, List<CompletableFuture<?>>> interleaved = new HashMap<>();
+
+    private long steps;
 
     /** Created when it is first used, because most workloads do without it. */
     private @Nullable Rpc rpc;
@@ -132,17 +141,20 @@ final class Services {
         return passed;
     }
 
-    /** Completes just before the store's next commit, or after a short time if there is none. */
+    /** Completes before one of the next steps of the store's writer, or after a short time if there are too few. */
     CompletableFuture<?> inNextWrite() {
         CompletableFuture<?> moment = ifAliveAfter(NEXT_WRITE);
-        interleaved.add(moment);
+        interleaved
+                .computeIfAbsent(steps + environment.random().nextInt(STEPS_OF_A_WRITE), step -> new ArrayList<>())
+                .add(moment);
         return moment;
     }
 
-    /** The store is about to commit. */
-    void beforeCommit() {
-        while (!interleaved.isEmpty()) {
-            interleaved.remove().complete(null);
+    /** The store is about to put, delete or commit. */
+    void beforeStep() {
+        var due = interleaved.remove(steps++);
+        if (due != null) {
+            due.forEach(moment -> moment.complete(null));
         }
     }
 

@@ -104,7 +104,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     private StateMachine<KvResult> stateMachineOf(long server, Disk disk) {
         MemoryStore memory = memories.computeIfAbsent(server, id -> new MemoryStore());
         memory.crash();
-        var store = new MvccStore(new InterleavedStore(memory, () -> beforeCommit(server)), build.storeLimits());
+        var store = new MvccStore(new InterleavedStore(memory, () -> beforeStep(server)), build.storeLimits());
         stores.put(server, store);
         var usual = new KvStateMachine(store, randomOf("snapshots of S" + server));
         var stateMachine = new DefragmentedStateMachine(build.stateMachine(usual, store));
@@ -120,10 +120,10 @@ public final class SimulatedServers implements Servers<Attempt> {
         return stateMachine;
     }
 
-    private void beforeCommit(long server) {
+    private void beforeStep(long server) {
         Services running = services.get(server);
         if (running != null) {
-            running.beforeCommit();
+            running.beforeStep();
         }
     }
 

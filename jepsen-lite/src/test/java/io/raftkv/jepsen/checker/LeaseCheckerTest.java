@@ -75,6 +75,20 @@ class LeaseCheckerTest {
     }
 
     @Test
+    void clockFaultExcusesTooLittleTimeOnlyUntilAllClocksAreHealed() throws UnsuitableEventException {
+        for (String lastFault : List.of("clock-freeze S1", "heal-clock all")) {
+            events.clear();
+            events.add(new Event(
+                    0, Event.NEMESIS, EventType.INFO, "clock-freeze", null, Map.of("fault", lastFault), null));
+            grantAt(10);
+            doneAt(10.1, "time-to-live", null, 0L);
+            readAt(11, THERE);
+
+            assertThat(check() instanceof Verdict.Invalid).as(lastFault).isEqualTo(lastFault.startsWith("heal"));
+        }
+    }
+
+    @Test
     void revokedLeaseEndsAtOnceWithAllItsKeys() throws UnsuitableEventException {
         grantAt(0);
         doneAt(1, "revoke", null, null);

@@ -34,6 +34,13 @@ final class Recorder {
         return invoke(process, function, asked).ok(process, function, answer);
     }
 
+    /** The same for an operation that fails. */
+    Recorder failed(int process, String function, Object asked, String error) {
+        invoke(process, function, asked);
+        events.add(new Event(events.size() * 1_000_000L, process, EventType.FAIL, function, null, asked, error));
+        return this;
+    }
+
     /** Begins another history. */
     void clear() {
         events.clear();

@@ -2,6 +2,8 @@ package io.raftkv.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +64,28 @@ class StoreServicesCheckerTest {
 
         recorder.done(0, "Put", write, at(4));
         assertThat(kinds()).containsExactly("session");
+    }
+
+    @Test
+    void writeOfASessionThatLackedItsLeaseIsNeverExecuted() throws UnsuitableEventException {
+        var write = with(PUT_X, Map.of("lease", 7L, "session", 1L, "number", 1L));
+        recorder.failed(0, "Put", write, "etcdserver: requested lease not found")
+                .done(0, "LeaseGrant", LEASE, with(LEASE, at(1)));
+        assertThat(check()).isInstanceOf(Verdict.Valid.class);
+
+        recorder.done(0, "Put", write, at(2));
+        assertThat(kinds()).containsExactly("session");
+    }
+
+    @Test
+    void faultNoSpaceExcusesOnlyRefusalsForLackOfSpace() throws UnsuitableEventException {
+        recorder.event(Event.NEMESIS, EventType.INFO, "no-space", Map.of("fault", "no-space"))
+                .failed(0, "Put", PUT_X, "etcdserver: mvcc: database space exceeded")
+                .done(0, "Alarm", Map.of(), at(1));
+        assertThat(check()).isInstanceOf(Verdict.Valid.class);
+
+        recorder.failed(0, "Put", PUT_X, "etcdserver: corrupt cluster").done(0, "Alarm", Map.of(), at(1));
+        assertThat(kinds()).containsExactly("alarm");
     }
 
     @Test

@@ -17,6 +17,8 @@ class ClusterTestExtensionTest {
     /** The output of a run that several tests share, because shrinking the failure takes time. */
     private static final Told STALE_READS = Told.of("staleReads", Map.of());
 
+    private static final Told THIRD_SEED = Told.of("seedsFromTheThirdOn", Map.of());
+
     @Test
     void failureTellsWhatIsWrongHowToRepeatItAndWhereTheReportIs() throws IOException {
         Path reports = Path.of("target", "jepsen-lite", "FailingExamples.staleReads");
@@ -50,12 +52,10 @@ class ClusterTestExtensionTest {
 
     @Test
     void lineThatRepeatsAFailureRunsThatSeedAlone() {
-        String seed = STALE_READS.seeds().getLast().replace("seed ", "");
+        Told again = Told.of("seedsFromTheThirdOn", Map.of("raftkv.jepsen.seed", "3"));
 
-        Told again = Told.of("staleReads", Map.of("raftkv.jepsen.seed", seed));
-
-        assertThat(again.seeds()).containsExactly("seed " + seed);
-        assertThat(again.message()).isEqualTo(STALE_READS.message());
+        assertThat(again.seeds()).containsExactly("seed 3");
+        assertThat(again.message()).contains("-Draftkv.jepsen.seed=3").isEqualTo(THIRD_SEED.message());
     }
 
     @Test
@@ -127,7 +127,7 @@ class ClusterTestExtensionTest {
 
     @Test
     void noSeedIsTriedAfterOneThatFails() {
-        assertThat(Told.of("seedsFromTheThirdOn", Map.of()).seeds()).containsExactly("seed 1", "seed 2", "seed 3");
+        assertThat(THIRD_SEED.seeds()).containsExactly("seed 1", "seed 2", "seed 3");
         assertThat(Told.of("seedsFromTheThirdOn", Map.of("raftkv.jepsen.seeds", "2"))
                         .last()
                         .getStatus())

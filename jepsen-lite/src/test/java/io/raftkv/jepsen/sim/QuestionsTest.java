@@ -55,31 +55,43 @@ class QuestionsTest {
     /** Requests to other services count only if they go through {@link Store}. Otherwise only their rights are judged. */
     private static final Pattern JUDGED_SERVICES = Pattern.compile(".*\\.(Auth|Election|Lock)/.*");
 
+    private static final int MOST_SEEDS = 10;
+
     private final Set<Descriptor> sent = new HashSet<>();
     private final Map<FieldDescriptor, Set<Object>> values = new HashMap<>();
 
     @Test
     void everyFieldOfEveryRequestIsVariedOrListedWithAReason() throws IOException {
-        for (Workloads.Entry workload : Workloads.all()) {
-            int rate = RATES.getOrDefault(workload.name(), 5);
-            SimulatedWorld.run(
-                    new TestSpec(workload.name(), "none", 1, 8, rate, Duration.ofSeconds(8), 1),
-                    Schedule.parse(""),
-                    new Build() {
-                        @Override
-                        public Store frontEnd(Store usual, MvccStore store) {
-                            return recording(usual);
-                        }
-                    });
+        Workloads.all().forEach(workload -> run(workload.name(), 1));
+        // Users are deleted and lose roles so seldom that one seed may not do it to both of them.
+        for (long seed = 2; seed <= MOST_SEEDS && !listed().containsAll(unvaried()); seed++) {
+            run("auth", seed);
         }
 
+        assertThat(listed()).containsExactlyInAnyOrderElementsOf(unvaried());
+    }
+
+    private void run(String workload, long seed) {
+        int rate = RATES.getOrDefault(workload, 5);
+        SimulatedWorld.run(
+                new TestSpec(workload, "none", 1, 8, rate, Duration.ofSeconds(8), seed),
+                Schedule.parse(""),
+                new Build() {
+                    @Override
+                    public Store frontEnd(Store usual, MvccStore store) {
+                        return recording(usual);
+                    }
+                });
+    }
+
+    private Set<String> unvaried() {
         var unvaried = new TreeSet<String>();
         var seen = new HashSet<Descriptor>();
         API.stream()
                 .flatMap(file -> file.getServices().stream())
                 .flatMap(service -> service.getMethods().stream())
                 .forEach(method -> addUnvaried(method.getInputType(), seen, unvaried));
-        assertThat(listed()).containsExactlyInAnyOrderElementsOf(unvaried);
+        return unvaried;
     }
 
     @Test
