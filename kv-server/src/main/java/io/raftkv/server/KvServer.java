@@ -1,82 +1,33 @@
 package io.raftkv.server;
 
 import io.raftkv.client.ctl.Commit;
-import io.raftkv.raft.core.RaftConfig;
-import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.node.StepObserver;
-import io.raftkv.raft.node.SystemEnvironment;
-import io.raftkv.raft.node.TraceFile;
-import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.raft.transport.GrpcTransport;
-import io.raftkv.raft.transport.GrpcTransportConfig;
 import io.raftkv.raft.transport.ListenException;
 import io.raftkv.server.api.ClientPorts;
 import io.raftkv.server.api.PeerDiscoveryService;
 import io.raftkv.server.api.WaitingPorts;
 import io.raftkv.server.auth.Tokens;
-import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.faults.AdjustableClock;
 import io.raftkv.server.faults.ClockPage;
-import io.raftkv.server.kv.AnswerMemory;
-import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.kv.SpaceQuota;
-import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
-import io.raftkv.server.members.CommonLevel;
-import io.raftkv.server.members.Enlistment;
 import io.raftkv.server.members.Enrolment;
-import io.raftkv.server.members.Handover;
 import io.raftkv.server.members.Member;
-import io.raftkv.server.members.MemberAnnouncement;
-import io.raftkv.server.members.MemberChanges;
-import io.raftkv.server.members.MemberDirectory;
-import io.raftkv.server.members.MemberIds;
 import io.raftkv.server.members.MemberRemovedException;
 import io.raftkv.server.members.PeerClient;
-import io.raftkv.server.members.PeerUrlWatch;
-import io.raftkv.server.members.RemovalWatch;
-import io.raftkv.server.members.RetirementWatch;
-import io.raftkv.server.mvcc.RequestChecker;
-import io.raftkv.server.observe.HealthPage;
 import io.raftkv.server.observe.HttpEndpoints;
-import io.raftkv.server.observe.HttpPage;
 import io.raftkv.server.observe.Meters;
 import io.raftkv.server.observe.MetricsPage;
-import io.raftkv.server.observe.ProbePage;
 import io.raftkv.server.observe.Version;
 import io.raftkv.server.observe.VersionPage;
-import io.raftkv.server.state.KvResult;
-import io.raftkv.server.state.KvStateMachine;
-import io.raftkv.server.state.MvccStore;
-import io.raftkv.server.state.RequestText;
-import io.raftkv.server.store.rocksdb.RocksStore;
-import io.raftkv.server.upkeep.Alarms;
-import io.raftkv.server.upkeep.AutoCompaction;
 import io.raftkv.server.upkeep.CertificateExpiry;
-import io.raftkv.server.upkeep.CorruptionCheck;
-import io.raftkv.server.upkeep.DiskUse;
-import io.raftkv.server.upkeep.FreeSpaceWatch;
-import io.raftkv.server.upkeep.InitialCorruptCheck;
-import io.raftkv.server.upkeep.MemberHealth;
-import io.raftkv.server.upkeep.PeerHashSurvey;
-import io.raftkv.server.upkeep.QuotaWatch;
-import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,52 +35,20 @@ import org.slf4j.LoggerFactory;
 /**
  * One server. Starts its parts, from the disk up to the client ports, and stops them in reverse order.
  *
- * <p>{@code <data-dir>/raft} holds the log, {@code <data-dir>/store} the keys and values that result from applying it.
+ * <p>The {@link Machine} is what a server has once. On it runs a replica of the {@link FirstKeyspace}.
  */
 public final class KvServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KvServer.class);
 
-    /** The one Raft group of this server. */
-    private static final long GROUP = 1;
-
-    /**
-     * The maximum size of a message between members: the largest request that any member may have accepted, plus what a
-     * leader sends at once. It does not depend on this member's flags, because a request accepted under a larger {@code
-     * --max-request-bytes} still has to reach every member.
-     */
-    private static final int MAX_PEER_MESSAGE_BYTES = Math.toIntExact(
-            ServerConfig.Limits.LARGEST_REQUEST_BYTES + RaftConfig.Windows.DEFAULTS.maxAppendBytes() + (1 << 20));
-
-    /** The maximum amount of data queued for one peer. */
-    private static final long MAX_QUEUED_BYTES_PER_PEER = 64L << 20;
-
-    /** The cache is always full. Older entries are rarely needed, and then come from the operating system's cache. */
-    private static final long LOG_CACHE_BYTES = 8L << 20;
-
-    /** Room for requests of the member itself, such as those that end leases, when clients use up their limit. */
-    private static final int OWN_REQUESTS = 2_000;
-
-    /** There are at most two files. */
-    private static final long MAX_TRACE_FILE_BYTES = 32L << 20;
-
     private final OpenParts parts;
-    private final RaftNode<KvResult> node;
     private final ClusterIdentity identity;
-    private final CompletionStage<Void> removal;
-    private final Handover handover;
+    private final FirstKeyspace first;
 
-    private KvServer(
-            OpenParts parts,
-            RaftNode<KvResult> node,
-            ClusterIdentity identity,
-            CompletionStage<Void> removal,
-            Handover handover) {
+    private KvServer(OpenParts parts, ClusterIdentity identity, FirstKeyspace first) {
         this.parts = parts;
-        this.node = node;
         this.identity = identity;
-        this.removal = removal;
-        this.handover = handover;
+        this.first = first;
     }
 
     /**
@@ -182,123 +101,20 @@ public final class KvServer implements AutoCloseable {
         }
         var identity = enrolment.identify();
         var meters = parts.add(new Meters(Version.own(), Commit.id()));
-        var readers = parts.add(readers());
-
-        var disk = NioDisk.open(config.dataDir().resolve("raft"));
-        var rocks = parts.add(RocksStore.open(config.dataDir().resolve("store")));
-        var store = new MvccStore(rocks);
-        parts.add(store.compaction());
-
-        var discovery = new PeerDiscoveryService(identity, clock);
-        var transport = parts.add(new GrpcTransport(
-                transportConfig(config, identity)
-                        .withSecurity(config.peerSecurity())
-                        .withServices(List.of(discovery)),
-                meters.registry()));
-        var founders = enrolment.askFounders(identity);
-        if (founders != null) {
-            discovery.found();
-        }
-        enrolment.noteParticipants(identity, disk, store.memberAttributes());
-        var environment = new SystemEnvironment(config.name(), disk, transport, clock)
-                .withHeadStart(config.timers().headStart())
-                .observedBy(trace(config, parts));
-        var nodeConfig = nodeConfig(config, identity);
-        var answers = AnswerMemory.ofThisProcess();
-        answers.register(meters.registry());
-        var stateMachine = new KvStateMachine(store, new SecureRandom(), answers.maxBytes() / 2);
-        var node = parts.add(RaftNode.start(nodeConfig, environment, stateMachine, meters.registry()));
-        if (founders != null) {
-            founders.await(node.participation(), waitingPorts::show);
-        }
-        enrolment.started(identity);
-        store.compaction().start(environment);
-        parts.run(environment, "free-space", new FreeSpaceWatch(rocks, node));
-        // Without a majority, a member that has crashed cannot apply its log again. Only its store can be recovered.
-        parts.repeat("store-flush", Duration.ofMinutes(1), Duration.ofMinutes(1), () -> {
-            rocks.flushIfThereIsRoom();
-            return true;
-        });
-
-        var quota = new SpaceQuota(config.upkeep().quotaBytes(), store::sizeInBytes);
-        var replicated = new ReplicatedStore(
-                        node,
-                        store,
-                        new RequestChecker(config.limits().maxTxnOps()),
-                        config.limits().maxRequestBytes(),
-                        readers,
-                        quota)
-                .readableAfter(node.read().handle((index, noLeader) -> null));
-        var alarms = new Alarms(replicated, store, new CommonLevel(node, replicated));
-        parts.run(environment, "quota", new QuotaWatch(store, quota, alarms, identity.memberId()));
-        var retention = config.upkeep().retention();
-        if (!retention.equals(Retention.EVERYTHING)) {
-            BooleanSupplier isLeader = () -> node.status().role() == RoleName.LEADER;
-            parts.run(environment, "auto-compaction", new AutoCompaction(retention, isLeader, store, replicated));
-        }
-        var replica = new Replica(environment, node, store, replicated, alarms, answers);
-        var announcement =
-                new MemberAnnouncement(replicated, identity, config.client().advertise());
-        parts.repeat("announcement", Duration.ZERO, Duration.ofSeconds(1), announcement::attempt);
-        var directory = new MemberDirectory(node, replicated, identity.founderNames());
-        var changes = new MemberChanges(
-                node,
-                directory,
-                replicated,
-                new MemberIds(identity.clusterId(), new SecureRandom()),
-                config.limits().maxLearners(),
-                config.limits().memberSafety());
-        var enlistment = new Enlistment(directory, changes, replicated);
-        discovery.open(node::status, directory, enlistment, replicated::hashOnceApplied);
-        discovery.open(new Admission(
-                config, identity, enlistment, peerClient, () -> store.auth().isEnabled()));
-        var removalWatch = new RemovalWatch(node, directory, identity, peerClient);
-        var halfATimeout = config.timers().electionTimeout().dividedBy(2);
-        parts.repeat("removal-watch", halfATimeout, halfATimeout, removalWatch::look);
-
-        var handover = new Handover(node, clock, config.timers().electionTimeout());
-        var retirementWatch = new RetirementWatch(node, store, handover, clock);
-        retirementWatch.start();
-        var urlWatch = new PeerUrlWatch(
-                node, config.peer().advertise(), config.peer().listen(), transport::reachedAt, peerClient, changes);
-        parts.repeat("peer-url-watch", PeerUrlWatch.BETWEEN_LOOKS, PeerUrlWatch.BETWEEN_LOOKS, urlWatch::look);
-        new DiskUse(config.dataDir())
-                .register(meters.registry(), store, config.upkeep().quotaBytes());
         certificateExpiry.register(meters.registry());
-        alarms.register(meters.registry());
-        var services = new ClientServices(config, identity, replica, tokens, parts)
-                .open(directory, changes, retirementWatch::isRetiring, meters);
-        var checkTime = config.upkeep().corruptCheckTime();
-        var hashes = new PeerHashSurvey(node, identity, peerClient);
-        var corruptionCheck = new CorruptionCheck(node::status, store, replicated, hashes, alarms, checkTime);
-        if (checkTime.isPositive()) {
-            parts.run(environment, "corruption-check", corruptionCheck);
-        }
-        if (config.upkeep().initialCorruptCheck()) {
-            InitialCorruptCheck.run(corruptionCheck, replicated, identity);
-        }
+        var discovery = new PeerDiscoveryService(identity, clock);
+        var transport = parts.add(Machine.transport(config, identity, List.of(discovery), meters));
+        var machine = new Machine(config, identity, clock, meters, transport, discovery, peerClient, tokens);
+
+        var first = new FirstKeyspace(machine, enrolment, waitingPorts, parts);
+        var node = first.replica().node();
+        var services = first.openServices();
         waitingPorts.close();
         var ports = parts.add(ClientPorts.open(
-                config,
-                services,
-                new HttpEndpoints(pages(new MemberHealth(node, store), nodeConfig.requestTimeout(), meters, clock)),
-                monitoring.start(meters, node, peerClient, clock)));
+                config, services, pages(first, machine), monitoring.start(meters, node, peerClient, clock)));
         Practice.begin(config, ports, parts);
         logStart(config, identity, node);
-        return new KvServer(parts, node, identity, removalWatch.removal(), handover);
-    }
-
-    private static StepObserver trace(ServerConfig config, OpenParts parts) {
-        var file = config.traceFile();
-        if (file == null) {
-            return StepObserver.NONE;
-        }
-        try {
-            return parts.add(TraceFile.open(file, MAX_TRACE_FILE_BYTES, new RequestText())
-                    .named(config.name()));
-        } catch (IOException e) {
-            throw new StartRefusedException("--trace-file " + file + ": cannot write it: " + FileTrouble.reason(e), e);
-        }
+        return new KvServer(parts, identity, first);
     }
 
     /** The identity of this server and of its cluster. */
@@ -310,19 +126,19 @@ public final class KvServer implements AutoCloseable {
      * Completes exceptionally if the server has failed and can no longer be trusted, for example after a disk error.
      */
     public CompletionStage<Void> failure() {
-        return node.failure();
+        return first.replica().node().failure();
     }
 
     /** Completes when the server has processed a request, with an exception if there is no leader. */
     CompletableFuture<?> ping() {
-        return node.read();
+        return first.replica().node().read();
     }
 
     /**
      * Completes when the server learns that it was removed from the cluster. It is harmless then, but should be closed.
      */
     public CompletionStage<Void> removal() {
-        return removal;
+        return first.removal();
     }
 
     /**
@@ -331,7 +147,7 @@ public final class KvServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        handover.run();
+        first.handover().run();
         parts.close();
     }
 
@@ -347,55 +163,14 @@ public final class KvServer implements AutoCloseable {
         return new AdjustableClock(System::nanoTime);
     }
 
-    private static Map<String, HttpPage> pages(
-            MemberHealth health, Duration requestTimeout, Meters meters, LongSupplier clock) {
-        var pages = new HashMap<String, HttpPage>(Map.of(
-                "/health", new HealthPage(health, requestTimeout),
-                "/version", new VersionPage(Version.API, Version.own(), Commit.id()),
-                "/metrics", new MetricsPage(meters)));
-        pages.putAll(ProbePage.pages(health, requestTimeout));
-        if (clock instanceof AdjustableClock adjustable) {
+    private static HttpEndpoints pages(FirstKeyspace first, Machine machine) {
+        var pages = new HashMap<>(first.healthPages());
+        pages.put("/version", new VersionPage(Version.API, Version.own(), Commit.id()));
+        pages.put("/metrics", new MetricsPage(machine.meters()));
+        if (machine.clock() instanceof AdjustableClock adjustable) {
             pages.put(ClockPage.PATH, new ClockPage(adjustable));
         }
-        return pages;
-    }
-
-    /** Reads sometimes block on the disk, so there are more threads than cores. */
-    private static ExecutorService readers() {
-        int threads = 2 * Math.max(2, Runtime.getRuntime().availableProcessors());
-        return Executors.newFixedThreadPool(
-                threads, Thread.ofPlatform().name("read-", 0).daemon().factory());
-    }
-
-    private static RaftNodeConfig nodeConfig(ServerConfig config, ClusterIdentity identity) {
-        var keeping = config.logKeeping();
-        var usual = RaftConfig.Windows.DEFAULTS;
-        var raft = RaftConfig.of(identity.memberId(), identity.firstConfiguration())
-                .withTimers(config.timers().electionTimeout(), config.timers().heartbeatInterval())
-                .withWindows(new RaftConfig.Windows(
-                        usual.maxAppendBytes(),
-                        usual.maxInflightMessages(),
-                        usual.maxInflightBytes(),
-                        usual.maxUncommittedBytes(),
-                        LOG_CACHE_BYTES))
-                .withRetainedEntries(keeping.retainedEntries());
-        var defaults = RaftNodeConfig.of(identity.clusterId(), raft);
-        return defaults.withAddresses(identity.addresses(config))
-                .withMaxCommandBytes(config.limits().maxRequestBytes())
-                .withRequests(
-                        config.clientConnections().limits().maxWaitingRequests() + OWN_REQUESTS,
-                        defaults.requestTimeout())
-                .withPersistEvery(new RaftNodeConfig.PersistEvery(
-                        keeping.persistEntries(), RaftNodeConfig.PersistEvery.DEFAULTS.bytes()));
-    }
-
-    /** The map of peers is empty, because the node takes their addresses from the Raft configuration. */
-    private static GrpcTransportConfig transportConfig(ServerConfig config, ClusterIdentity identity) {
-        var listen = config.peer().listen().stream()
-                .map(url -> url.resolve("--listen-peer-urls"))
-                .toList();
-        return GrpcTransportConfig.of(identity.clusterId(), GROUP, identity.memberId(), listen, Map.of())
-                .withLimits(MAX_PEER_MESSAGE_BYTES, MAX_QUEUED_BYTES_PER_PEER);
+        return new HttpEndpoints(pages);
     }
 
     private static StartRefusedException peerPortRefused(ListenException e) {

@@ -26,7 +26,7 @@ import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.MemberChanges;
+import io.raftkv.server.members.Handover;
 import io.raftkv.server.observe.Health;
 import io.raftkv.server.observe.Version;
 import io.raftkv.server.state.FrozenStore;
@@ -41,7 +41,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final MvccStore store;
     private final ReplicatedStore replicated;
     private final Alarms alarms;
-    private final MemberChanges members;
     private final SnapshotSender snapshots;
 
     /**
@@ -55,14 +54,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             MvccStore store,
             ReplicatedStore replicated,
             Alarms alarms,
-            MemberChanges members,
             AnswerMemory answers,
             MeterRegistry registry) {
         this.node = node;
         this.store = store;
         this.replicated = replicated;
         this.alarms = alarms;
-        this.members = members;
         this.snapshots =
                 new SnapshotSender(store, answers, this::database, Version.API, SnapshotSender.MAX_PAUSE, registry);
     }
@@ -157,7 +154,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> observer) {
         Answers.send(
-                members.moveLeader(request.getTargetID()),
+                Handover.moveLeader(node, request.getTargetID()),
                 moved -> MoveLeaderResponse.newBuilder()
                         .setHeader(store.header())
                         .build(),

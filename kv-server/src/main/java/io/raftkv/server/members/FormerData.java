@@ -43,7 +43,7 @@ record FormerData(Path dataDir, Kind kind, Path aside) {
     private static final String ANY_TIMESTAMP = "[0-9]".repeat(8) + "-" + "[0-9]".repeat(6) + "-" + "[0-9]".repeat(3);
 
     /** In the order in which they are moved. After a crash in between, the log shows that there still is former data. */
-    private static final List<String> DATA = List.of("store", "raft");
+    private static final List<String> DATA = List.of("keyspaces", "store", "raft");
 
     /**
      * Checks that no server uses the data and that it can be moved, before the cluster is asked for a new id.

@@ -4,6 +4,7 @@ import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -51,6 +52,20 @@ public record Handover(RaftNode<?> node, LongSupplier clock, Duration electionTi
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Transfers the leadership from a node to another voter, at a client's request. */
+    public static CompletableFuture<Void> moveLeader(RaftNode<?> node, long target) {
+        var status = node.status();
+        if (status.leader() != status.self()) {
+            return CompletableFuture.failedFuture(new MemberException(MemberError.NOT_LEADER));
+        }
+        if (!status.configuration().voters().contains(target)) {
+            return CompletableFuture.failedFuture(new MemberException(MemberError.BAD_TRANSFEREE));
+        }
+        return target == status.self()
+                ? CompletableFuture.completedFuture(null)
+                : node.transferLeadership(target).thenAccept(leader -> {});
     }
 
     /** Starts a transfer if this server leads and another voter can take over. Does not block. */

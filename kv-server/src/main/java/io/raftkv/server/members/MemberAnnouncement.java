@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
  * Tells the cluster this member's name and client URLs, which the Raft configuration does not contain, unless the
  * cluster knows them already. The announcement is a log entry, and is repeated until it succeeds.
  */
-public record MemberAnnouncement(ReplicatedStore store, ClusterIdentity identity, List<Url> clientUrls) {
+public record MemberAnnouncement(ReplicatedStore store, long id, String name, List<Url> clientUrls) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAnnouncement.class);
 
     /** Waits for one attempt, and returns whether another one is needed. Repeating an announcement is harmless. */
     public boolean attempt() {
         var attributes = MemberAttributes.newBuilder()
-                .setId(identity.memberId())
-                .setName(identity.name())
+                .setId(id)
+                .setName(name)
                 .addAllClientUrls(clientUrls.stream().map(Url::toString).toList())
                 .setLevel(CommonLevel.OWN)
                 .build();

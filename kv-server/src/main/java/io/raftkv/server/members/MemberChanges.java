@@ -148,20 +148,6 @@ public record MemberChanges(
         };
     }
 
-    /** Transfers the leadership from this member to another voter. */
-    public CompletableFuture<Void> moveLeader(long target) {
-        var status = node.status();
-        if (status.leader() != status.self()) {
-            return CompletableFuture.failedFuture(new MemberException(MemberError.NOT_LEADER));
-        }
-        if (!status.configuration().voters().contains(target)) {
-            return CompletableFuture.failedFuture(new MemberException(MemberError.BAD_TRANSFEREE));
-        }
-        return target == status.self()
-                ? CompletableFuture.completedFuture(null)
-                : node.transferLeadership(target).thenAccept(leader -> {});
-    }
-
     private MembershipChange change(Step step) {
         return new MembershipChange(List.of(step), safety);
     }

@@ -72,6 +72,12 @@ final class OpenWatches {
         return count.get();
     }
 
+    /** Returns the memory of all watches to the other keyspaces. The loop must have ended. */
+    void release() {
+        limits.shared().add(-bytes);
+        bytes = 0;
+    }
+
     Set<WatchStream> streams() {
         return streams;
     }
@@ -142,7 +148,7 @@ final class OpenWatches {
             warn("too many on this member; use more members, or raise --max-watches", limits.watches());
             return KvError.TOO_MANY_WATCHES.text();
         }
-        if (bytes > limits.bytes()) {
+        if (bytes > limits.bytes() || limits.shared().isFull()) {
             warn(
                     "no memory for more; use more members, or give this one a larger heap, such as"
                             + " RAFTKV_JAVA_OPTS=-Xmx2g",
@@ -222,6 +228,7 @@ final class OpenWatches {
         watch.stream().byId().put(watch.id(), watch);
         countByConnection.merge(watch.stream().connection(), 1, Integer::sum);
         bytes += watch.sizeInBytes();
+        limits.shared().add(watch.sizeInBytes());
         count.incrementAndGet();
     }
 
@@ -230,6 +237,7 @@ final class OpenWatches {
         countByConnection.computeIfPresent(
                 watch.stream().connection(), (connection, open) -> open == 1 ? null : open - 1);
         bytes -= watch.sizeInBytes();
+        limits.shared().add(-watch.sizeInBytes());
         count.decrementAndGet();
         whenRemoved.accept(watch);
     }

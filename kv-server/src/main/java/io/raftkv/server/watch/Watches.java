@@ -45,8 +45,15 @@ public final class Watches implements AutoCloseable {
      * @param watches the number on this member
      * @param watchesPerConnection the number on one connection
      * @param bytes the approximate memory of all watches
+     * @param shared a further limit for their memory, which also counts the watches of other keyspaces
      */
-    public record Limits(int watches, int watchesPerConnection, long bytes) {}
+    public record Limits(int watches, int watchesPerConnection, long bytes, WatchMemory shared) {
+
+        /** Without a shared limit. */
+        public Limits(int watches, int watchesPerConnection, long bytes) {
+            this(watches, watchesPerConnection, bytes, WatchMemory.unlimited());
+        }
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
 
@@ -111,6 +118,7 @@ public final class Watches implements AutoCloseable {
     public void close() {
         store.onChange(() -> {});
         loop.close();
+        open.release();
     }
 
     /** Runs a task on the loop. */

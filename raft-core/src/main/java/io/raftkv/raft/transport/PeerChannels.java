@@ -12,6 +12,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +37,30 @@ public final class PeerChannels {
      *
      * @param address where the server listens for peers; a host name is looked up for each connection
      */
-    @SuppressWarnings("deprecation") // the replacement would register the resolver for the whole program
     public ManagedChannel open(InetSocketAddress address) {
-        return secured(NettyChannelBuilder.forTarget("server:///").nameResolverFactory(HostResolver.of(address)), tls)
+        return to(address).build();
+    }
+
+    /**
+     * Like {@link #open(InetSocketAddress)}, for many calls that may stay open. Pings detect a dead server within about
+     * 15 s. Listeners run on the connection's thread, so they must not block.
+     *
+     * @param windowBytes how much each call may receive before it is read
+     */
+    public ManagedChannel openLasting(InetSocketAddress address, int windowBytes) {
+        return to(address)
+                .keepAliveTime(TransportContext.PING_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(TransportContext.PING_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveWithoutCalls(true)
+                .flowControlWindow(windowBytes)
+                .directExecutor()
+                .disableRetry()
                 .build();
+    }
+
+    @SuppressWarnings("deprecation") // the replacement would register the resolver for the whole program
+    private NettyChannelBuilder to(InetSocketAddress address) {
+        return secured(NettyChannelBuilder.forTarget("server:///").nameResolverFactory(HostResolver.of(address)), tls);
     }
 
     /**

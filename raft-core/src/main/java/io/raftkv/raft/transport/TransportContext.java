@@ -41,9 +41,9 @@ record TransportContext(
      * A leader's heartbeats cause regular traffic, and with epoll the kernel closes a connection whose data is not
      * acknowledged within {@link #PING_TIMEOUT}. Pings detect the other dead connections.
      */
-    private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+    static final Duration PING_INTERVAL = Duration.ofSeconds(10);
 
-    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
     /** The settings of both ends of a connection between peers. */
     ConnectionSettings connectionSettings() {

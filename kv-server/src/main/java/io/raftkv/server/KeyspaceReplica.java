@@ -1,0 +1,136 @@
+package io.raftkv.server;
+
+import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.server.api.ResponseHeaders;
+import io.raftkv.server.config.ClientLimits;
+import io.raftkv.server.config.Retention;
+import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.kv.SpaceQuota;
+import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.mvcc.RequestChecker;
+import io.raftkv.server.observe.HealthPage;
+import io.raftkv.server.observe.HttpPage;
+import io.raftkv.server.observe.ProbePage;
+import io.raftkv.server.state.KvResult;
+import io.raftkv.server.state.KvStateMachine;
+import io.raftkv.server.state.MvccStore;
+import io.raftkv.server.upkeep.Alarms;
+import io.raftkv.server.upkeep.AutoCompaction;
+import io.raftkv.server.upkeep.CorruptionCheck;
+import io.raftkv.server.upkeep.MemberHealth;
+import io.raftkv.server.upkeep.PeerHashes;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/**
+ * This machine's replica of one keyspace, whether the first or a further one: its store, the node that applies the log to
+ * it, and the loops that keep it in order. {@link ClientServices} offers it to clients.
+ *
+ * @param allowance what the machine gives to this replica
+ * @param node applies the log to the store
+ * @param store contains the applied data
+ * @param requests processes requests that concern the data of the whole keyspace
+ * @param quota limits the size of the store
+ * @param alarms raises and clears the keyspace's alarms
+ * @param headers creates the headers of responses
+ */
+record KeyspaceReplica(
+        Allowance allowance,
+        RaftNode<KvResult> node,
+        MvccStore store,
+        ReplicatedStore requests,
+        SpaceQuota quota,
+        Alarms alarms,
+        ResponseHeaders headers) {
+
+    /** Room for requests of the member itself, such as those that end leases, when clients use up their limit. */
+    private static final int OWN_REQUESTS = 2_000;
+
+    /**
+     * The configuration of a node, as far as the flags determine it.
+     *
+     * @param limits those of the keyspace's clients
+     */
+    static RaftNodeConfig nodeConfig(ServerConfig config, long clusterId, RaftConfig raft, ClientLimits limits) {
+        var timed = raft.withTimers(
+                        config.timers().electionTimeout(), config.timers().heartbeatInterval())
+                .withRetainedEntries(config.logKeeping().retainedEntries());
+        var defaults = RaftNodeConfig.of(clusterId, timed);
+        return defaults.withMaxCommandBytes(config.limits().maxRequestBytes())
+                .withRequests(limits.maxWaitingRequests() + OWN_REQUESTS, defaults.requestTimeout())
+                .withPersistEvery(new RaftNodeConfig.PersistEvery(
+                        config.logKeeping().persistEntries(), RaftNodeConfig.PersistEvery.DEFAULTS.bytes()));
+    }
+
+    /** Starts the node for a store. Adds everything that must be closed to {@code parts}. */
+    static RaftNode<KvResult> startNode(RaftNodeConfig config, MvccStore store, Allowance allowance, OpenParts parts) {
+        var stateMachine = new KvStateMachine(
+                store, new SecureRandom(), allowance.answers().maxBytes() / 2);
+        return parts.add(RaftNode.start(config, allowance.environment(), stateMachine, allowance.registry()));
+    }
+
+    /**
+     * Starts the other parts, once the node takes part in its group.
+     *
+     * @param clusterId the id by which clients know this keyspace
+     * @param quotaBytes the size of the store at which puts are refused; 0 or negative for none
+     */
+    static KeyspaceReplica open(
+            ServerConfig config,
+            long clusterId,
+            long quotaBytes,
+            RaftNode<KvResult> node,
+            MvccStore store,
+            Allowance allowance,
+            OpenParts parts) {
+        store.compaction().start(allowance.environment());
+        var quota = new SpaceQuota(quotaBytes, store::sizeInBytes);
+        var requests = new ReplicatedStore(
+                        node,
+                        store,
+                        new RequestChecker(config.limits().maxTxnOps()),
+                        config.limits().maxRequestBytes(),
+                        allowance.readers(),
+                        quota)
+                .readableAfter(node.read().handle((index, noLeader) -> null));
+        var alarms = new Alarms(requests, store, new CommonLevel(node, requests));
+        alarms.register(allowance.registry());
+        var retention = config.upkeep().retention();
+        if (!retention.equals(Retention.EVERYTHING)) {
+            BooleanSupplier isLeader = () -> node.status().role() == RoleName.LEADER;
+            parts.run(allowance.chores(), "auto-compaction", new AutoCompaction(retention, isLeader, store, requests));
+        }
+        var headers = new ResponseHeaders(clusterId, node.status().self(), node::term);
+        store.respondWith(headers::at);
+        return new KeyspaceReplica(allowance, node, store, requests, quota, alarms, headers);
+    }
+
+    /** Compares the replicas' data regularly, if the flags ask for it. Returns the check, for other occasions. */
+    CorruptionCheck checkForCorruption(ServerConfig config, PeerHashes peers, OpenParts parts) {
+        var interval = config.upkeep().corruptCheckTime();
+        var check = new CorruptionCheck(node::status, store, requests, peers, alarms, interval);
+        if (interval.isPositive()) {
+            parts.run(allowance.chores(), "corruption-check", check);
+        }
+        return check;
+    }
+
+    /**
+     * The pages {@code /health}, {@code /livez} and {@code /readyz}.
+     *
+     * @param patience how long a check may take
+     */
+    Map<String, HttpPage> healthPages(Duration patience) {
+        var health = new MemberHealth(node, store);
+        var pages = new HashMap<>(ProbePage.pages(health, patience));
+        pages.put("/health", new HealthPage(health, patience));
+        return pages;
+    }
+}
