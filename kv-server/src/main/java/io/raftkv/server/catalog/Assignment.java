@@ -7,8 +7,7 @@ package io.raftkv.server.catalog;
  * @param machine the member id of its machine in the first keyspace
  * @param stage how far it has come; never goes back
  * @param trouble why it cannot run; empty if it can
- * @param whyLeaving why it is being removed; empty if it stays. It runs until its group has removed it, but this
- *     decision is final
+ * @param whyLeaving why it is being removed; empty if it stays. It runs until its group has removed it
  * @param byHand whether an operator has chosen its machine
  */
 public record Assignment(long server, long machine, Stage stage, String trouble, String whyLeaving, boolean byHand) {

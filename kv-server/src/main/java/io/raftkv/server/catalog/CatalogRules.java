@@ -102,6 +102,7 @@ record CatalogRules(Catalog catalog) {
                 !keyspace.founders().isEmpty(),
                 FAILED_PRECONDITION,
                 "keyspace " + keyspace.name() + " is not placed yet");
+        Assignment returning = keyspace.replicaOn(move.getTo());
         if (move.getServer() != 0) {
             Assignment old = replica(keyspace, move.getServer());
             require(!old.isLeaving(), FAILED_PRECONDITION, "that replica is already leaving");
@@ -116,6 +117,10 @@ record CatalogRules(Catalog catalog) {
                 keyspace.staying().size() < keyspace.wantedReplicas(),
                 FAILED_PRECONDITION,
                 "keyspace " + keyspace.name() + " has all its replicas");
+        if (returning != null && returning.isLeaving() && !returning.isLost()) {
+            requirePlace(keyspace.without(returning).replicas(), move.getTo());
+            return keyspace.with(returning.leaving(""));
+        }
         requirePlace(keyspace.replicas(), move.getTo());
         return keyspace.with(Assignment.planned(catalog.lastId() + 1, move.getTo(), move.getByHand()));
     }

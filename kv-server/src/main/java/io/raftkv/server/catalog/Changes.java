@@ -33,7 +33,7 @@ public final class Changes {
     }
 
     /**
-     * Replaces a replica by a new one.
+     * Replaces a replica by a new one. If one is still leaving the machine {@code to}, that one stays instead.
      *
      * @param server 0 to add a replica that is missing
      * @param to 0 to give up a lost replica without a successor

@@ -8,6 +8,8 @@ import io.raftkv.server.proto.CatalogAnswer;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.state.MvccStore;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,6 +24,16 @@ public record FirstKeyspace(RaftNode<?> node, MvccStore store, ReplicatedStore r
     /** The catalog with everything that was committed before this call. */
     CompletableFuture<Catalog> latestCatalog() {
         return node.read().thenApply(index -> store.catalog());
+    }
+
+    /** The names of all machines by member id, or their ids in hexadecimal if they have none. Reads the store. */
+    SortedMap<Long, String> machineNames() {
+        var names = new TreeMap<Long, String>();
+        node.status().configuration().members().forEach(id -> names.put(id, Long.toHexString(id)));
+        store.memberAttributes().stream()
+                .filter(member -> !member.getName().isEmpty())
+                .forEach(member -> names.replace(member.getId(), member.getName()));
+        return names;
     }
 
     /** Completes when this machine's catalog contains the change. A refusal is a {@link CatalogException}. */

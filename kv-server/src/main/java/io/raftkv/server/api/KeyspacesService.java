@@ -1,0 +1,85 @@
+package io.raftkv.server.api;
+
+import io.grpc.stub.StreamObserver;
+import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.DrainMachineRequest;
+import io.raftkv.client.proto.raftkv.KeyspacePlan;
+import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
+import io.raftkv.client.proto.raftkv.KeyspaceStatusResponse;
+import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
+import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.WhichKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.WhichKeyspaceResponse;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.CatalogException;
+import io.raftkv.server.keyspace.KeyspaceAdmin;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The service {@code raftkv.Keyspaces}. Every keyspace tells its name, and only the first one manages the others. */
+public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
+
+    private final String name;
+    private final @Nullable KeyspaceAdmin admin;
+
+    /** The service of the first keyspace. */
+    public KeyspacesService(KeyspaceAdmin admin) {
+        this(Catalog.FIRST_NAME, admin);
+    }
+
+    private KeyspacesService(String name, @Nullable KeyspaceAdmin admin) {
+        this.name = name;
+        this.admin = admin;
+    }
+
+    /** The service of another keyspace. */
+    public static KeyspacesService of(String name) {
+        return new KeyspacesService(name, null);
+    }
+
+    @Override
+    public void which(WhichKeyspaceRequest request, StreamObserver<WhichKeyspaceResponse> observer) {
+        Answers.send(
+                CompletableFuture.completedFuture(
+                        WhichKeyspaceResponse.newBuilder().setName(name).build()),
+                observer);
+    }
+
+    @Override
+    public void add(AddKeyspaceRequest request, StreamObserver<KeyspacePlan> observer) {
+        serve(first -> first.add(request), observer);
+    }
+
+    @Override
+    public void remove(RemoveKeyspaceRequest request, StreamObserver<KeyspacePlan> observer) {
+        serve(first -> first.remove(request), observer);
+    }
+
+    @Override
+    public void move(MoveKeyspaceRequest request, StreamObserver<KeyspacePlan> observer) {
+        serve(first -> first.move(request), observer);
+    }
+
+    @Override
+    public void drain(DrainMachineRequest request, StreamObserver<KeyspacePlan> observer) {
+        serve(first -> first.drain(request), observer);
+    }
+
+    @Override
+    public void status(KeyspaceStatusRequest request, StreamObserver<KeyspaceStatusResponse> observer) {
+        serve(first -> first.status(request), observer);
+    }
+
+    private <A> void serve(Function<KeyspaceAdmin, CompletableFuture<A>> request, StreamObserver<A> observer) {
+        Answers.send(
+                admin == null
+                        ? CompletableFuture.failedFuture(new CatalogException(
+                                CatalogException.Kind.FAILED_PRECONDITION,
+                                "keyspaces are managed through the keyspace " + Catalog.FIRST_NAME + ", not through "
+                                        + name))
+                        : request.apply(admin),
+                observer);
+    }
+}

@@ -1,0 +1,238 @@
+package io.raftkv.server.keyspace;
+
+import static io.raftkv.server.catalog.CatalogException.Kind.FAILED_PRECONDITION;
+import static io.raftkv.server.catalog.CatalogException.Kind.INVALID_ARGUMENT;
+import static io.raftkv.server.catalog.CatalogException.Kind.NOT_FOUND;
+
+import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.DrainMachineRequest;
+import io.raftkv.client.proto.raftkv.KeyspacePlan;
+import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
+import io.raftkv.client.proto.raftkv.KeyspaceStatusResponse;
+import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.server.catalog.Assignment;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.CatalogException;
+import io.raftkv.server.catalog.Changes;
+import io.raftkv.server.catalog.Keyspace;
+import io.raftkv.server.catalog.Machine;
+import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.proto.CatalogChange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator's requests about keyspaces, on any machine; see {@code keyspaces.proto}. Independent of gRPC, and checks no
+ * rights. All methods return at once and are safe for use by any thread. A future fails with a {@link CatalogException} if
+ * the request was refused, or like one of {@link io.raftkv.server.kv.ReplicatedStore}.
+ */
+public final class KeyspaceAdmin {
+
+    private static final int DEFAULT_REPLICAS = 3;
+    private static final int LONGEST_QUOTATION = 64;
+
+    /** A change, and what it will lead to. */
+    private record Decision(CatalogChange change, List<String> steps) {}
+
+    private final FirstKeyspace first;
+    private final CommonLevel level;
+
+    /** Serves requests with this machine's replica of the first keyspace. */
+    public KeyspaceAdmin(FirstKeyspace first) {
+        this.first = first;
+        this.level = new CommonLevel(first.node(), first.requests());
+    }
+
+    /** Adds a keyspace. It serves a moment later. */
+    public CompletableFuture<KeyspacePlan> add(AddKeyspaceRequest request) {
+        int replicas = request.getReplicas() == 0 ? DEFAULT_REPLICAS : request.getReplicas();
+        var change = Changes.add(request.getName(), replicas, request.getQuotaBytes());
+        return decide(request.getDryRun(), layout -> {
+            Layout next = layout.after(change);
+            requireMachines(layout, replicas);
+            var steps = new ArrayList<String>();
+            steps.add(request.getName() + ": add it, with " + replicas + (replicas == 1 ? " replica" : " replicas"));
+            if (request.getDryRun()) {
+                long group = keyspace(next, request.getName()).group();
+                forecast(next).about(group).forEach(note -> steps.add(note.toString()));
+                if (layout.members().stream().noneMatch(Machine::hasReported)) {
+                    steps.add("the machines report their free space and failure domains only when the first keyspace is"
+                            + " added, so the choice may differ");
+                }
+            }
+            return new Decision(change, steps);
+        });
+    }
+
+    private static void requireMachines(Layout layout, int replicas) {
+        var apart = new ArrayList<Machine>();
+        for (Machine machine : layout.members()) {
+            if (!machine.draining() && apart.stream().noneMatch(machine::failsWith)) {
+                apart.add(machine);
+            }
+        }
+        if (apart.size() < replicas) {
+            throw new CatalogException(
+                    FAILED_PRECONDITION,
+                    replicas + " replicas need " + replicas
+                            + " machines that are not drained and share no failure domain," + " but the cluster has "
+                            + apart.size() + "; add machines, or ask for fewer replicas");
+        }
+    }
+
+    /** Removes a keyspace. Each machine then deletes its replica. */
+    public CompletableFuture<KeyspacePlan> remove(RemoveKeyspaceRequest request) {
+        return decide(request.getDryRun(), layout -> {
+            Keyspace keyspace = keyspace(layout, request.getName());
+            String machines = keyspace.replicas().stream()
+                    .map(replica -> layout.nameOf(replica.machine()))
+                    .collect(Collectors.joining(", "));
+            return new Decision(
+                    Changes.remove(keyspace.group()),
+                    List.of(keyspace.name() + ": remove it"
+                            + (machines.isEmpty() ? "" : ", and delete its data on " + machines)));
+        });
+    }
+
+    /** Begins to move a replica. A move to the machine that a replica is leaving cancels that move. */
+    public CompletableFuture<KeyspacePlan> move(MoveKeyspaceRequest request) {
+        return decide(request.getDryRun(), layout -> {
+            Keyspace keyspace = keyspace(layout, request.getName());
+            Machine to = machine(layout, request.getTo());
+            String cannot = "cannot move " + keyspace.name() + " to " + layout.nameOf(to.id()) + ": ";
+            Assignment there = keyspace.replicaOn(to.id());
+            refuseIf(!to.isUp(), cannot + "that machine does not answer");
+            refuseIf(!layout.hasMajority(keyspace), cannot + "the keyspace has no majority");
+            refuseIf(there != null && !there.isLeaving(), cannot + "it already has a replica there");
+            refuseIf(there == null && keyspace.isMoving(), cannot + "another move is under way; wait until it is done");
+            Assignment old = request.getFrom().isEmpty()
+                    ? mostDispensable(layout, keyspace, to)
+                    : keyspace.replicaOn(machine(layout, request.getFrom()).id());
+            if (old == null) {
+                throw new CatalogException(FAILED_PRECONDITION, cannot + "it has no replica on " + request.getFrom());
+            }
+            var change = Changes.moveByHand(keyspace.group(), old.server(), to.id());
+            try {
+                var unused = layout.after(change);
+            } catch (CatalogException refused) {
+                throw new CatalogException(refused.kind(), cannot + refused.getMessage());
+            }
+            return new Decision(
+                    change,
+                    List.of(keyspace.name() + ": move the replica on " + layout.nameOf(old.machine()) + " to "
+                            + layout.nameOf(to.id())));
+        });
+    }
+
+    private static @Nullable Assignment mostDispensable(Layout layout, Keyspace keyspace, Machine to) {
+        return keyspace.staying().stream()
+                .max(Comparator.<Assignment, Boolean>comparing(
+                                replica -> layout.machineOf(replica).failsWith(to))
+                        .thenComparing(replica -> !keyspace.votes(replica))
+                        .thenComparing(replica -> !layout.works(replica))
+                        .thenComparing(replica -> layout.machineOf(replica).draining())
+                        .thenComparing(replica -> layout.replicasOn(replica.machine()))
+                        .thenComparing(replica -> replica.server() != keyspace.leader()))
+                .orElse(null);
+    }
+
+    /** Begins to move all replicas away from a machine, or lets it have replicas again. */
+    public CompletableFuture<KeyspacePlan> drain(DrainMachineRequest request) {
+        return decide(request.getDryRun(), layout -> {
+            long machine = machine(layout, request.getMachine()).id();
+            var change = request.getUndo() ? Changes.undrain(machine) : Changes.drain(machine);
+            var steps = new ArrayList<String>();
+            steps.add(layout.nameOf(machine)
+                    + (request.getUndo() ? ": let it have replicas again" : ": give it no new replicas"));
+            var before = forecast(layout).notes();
+            forecast(layout.after(change)).notes().stream()
+                    .filter(note -> !before.contains(note))
+                    .forEach(note -> steps.add(note.toString()));
+            return new Decision(change, steps);
+        });
+    }
+
+    /** Describes one keyspace or all, and all machines. */
+    public CompletableFuture<KeyspaceStatusResponse> status(KeyspaceStatusRequest request) {
+        return withLayout(layout -> new StatusReport(
+                        layout, Planner.plan(layout, group -> true, Planner.COPIES_AT_ONCE))
+                .of(
+                        request.getName().isEmpty()
+                                ? layout.catalog().keyspaces()
+                                : List.of(keyspace(layout, request.getName()))));
+    }
+
+    private CompletableFuture<KeyspacePlan> decide(boolean isDryRun, Function<Layout, Decision> decision) {
+        return level.ifReached(CommonLevel.KEYSPACES, KvError.KEYSPACES_NOT_READY, () -> withLayout(decision))
+                .thenCompose(decided -> {
+                    var plan = KeyspacePlan.newBuilder()
+                            .addAllSteps(decided.steps())
+                            .build();
+                    return isDryRun
+                            ? CompletableFuture.completedFuture(plan)
+                            : first.record(decided.change()).thenApply(recorded -> plan);
+                });
+    }
+
+    private <T> CompletableFuture<T> withLayout(Function<Layout, T> question) {
+        return first.requests()
+                .read(() -> question.apply(new Layout(first.store().catalog(), first.machineNames())));
+    }
+
+    /** The plan if all machines had reported, and nothing had to wait for its turn. */
+    private static Plan forecast(Layout layout) {
+        Layout assumed = layout;
+        for (Machine machine : layout.members()) {
+            assumed = machine.hasReported() ? assumed : assumed.after(Changes.describe(machine.id(), "", 0));
+        }
+        return Planner.plan(assumed, group -> true, Integer.MAX_VALUE);
+    }
+
+    private static Keyspace keyspace(Layout layout, String name) {
+        if (name.equals(Catalog.FIRST_NAME)) {
+            throw new CatalogException(
+                    INVALID_ARGUMENT,
+                    "the keyspace " + name + " is on all machines; manage it with the member and endpoint commands");
+        }
+        Keyspace keyspace = layout.catalog().named(name);
+        if (keyspace == null) {
+            throw new CatalogException(NOT_FOUND, "there is no keyspace " + quote(name));
+        }
+        return keyspace;
+    }
+
+    private static Machine machine(Layout layout, String nameOrId) {
+        var found = layout.members().stream()
+                .filter(machine -> layout.nameOf(machine.id()).equals(nameOrId)
+                        || Long.toHexString(machine.id()).equals(nameOrId))
+                .toList();
+        if (found.isEmpty()) {
+            throw new CatalogException(
+                    NOT_FOUND,
+                    "there is no machine " + quote(nameOrId) + "; the cluster has "
+                            + layout.members().stream()
+                                    .map(machine -> layout.nameOf(machine.id()))
+                                    .sorted()
+                                    .collect(Collectors.joining(", ")));
+        }
+        refuseIf(found.size() > 1, "several machines are named " + quote(nameOrId) + "; use a member id");
+        return found.getFirst();
+    }
+
+    private static void refuseIf(boolean condition, String reason) {
+        if (condition) {
+            throw new CatalogException(FAILED_PRECONDITION, reason);
+        }
+    }
+
+    private static String quote(String text) {
+        return '"' + (text.length() > LONGEST_QUOTATION ? text.substring(0, LONGEST_QUOTATION) + "..." : text) + '"';
+    }
+}

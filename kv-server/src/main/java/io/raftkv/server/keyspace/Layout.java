@@ -1,0 +1,119 @@
+package io.raftkv.server.keyspace;
+
+import io.raftkv.server.catalog.Assignment;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.Keyspace;
+import io.raftkv.server.catalog.Machine;
+import io.raftkv.server.proto.CatalogChange;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** A catalog together with the members of the first keyspace: what is where, and where more would fit. Immutable. */
+final class Layout {
+
+    /** A machine with at least this share of another one's room counts as having as much. */
+    private static final double ALIKE = 0.8;
+
+    private final Catalog catalog;
+    private final SortedMap<Long, String> names;
+    private final Map<Long, Integer> replicas = new HashMap<>();
+    private final Map<Long, Integer> leaders = new HashMap<>();
+
+    /** Takes the names of all members, by id. */
+    Layout(Catalog catalog, SortedMap<Long, String> names) {
+        this.catalog = catalog;
+        this.names = names;
+        for (Keyspace keyspace : catalog.keyspaces()) {
+            keyspace.staying().forEach(replica -> replicas.merge(replica.machine(), 1, Integer::sum));
+            Assignment leader = keyspace.replica(keyspace.preferred() == 0 ? keyspace.leader() : keyspace.preferred());
+            if (leader != null) {
+                leaders.merge(leader.machine(), 1, Integer::sum);
+            }
+        }
+    }
+
+    Layout after(CatalogChange change) {
+        return new Layout(catalog.after(change), names);
+    }
+
+    Catalog catalog() {
+        return catalog;
+    }
+
+    List<Machine> members() {
+        return names.keySet().stream().map(catalog::machine).toList();
+    }
+
+    boolean isMember(long machine) {
+        return names.containsKey(machine);
+    }
+
+    String nameOf(long machine) {
+        return names.getOrDefault(machine, Long.toHexString(machine));
+    }
+
+    Machine machineOf(Assignment replica) {
+        return catalog.machine(replica.machine());
+    }
+
+    /** How many replicas a machine will have when the moves that have begun are complete. */
+    int replicasOn(long machine) {
+        return replicas.getOrDefault(machine, 0);
+    }
+
+    /** How many keyspaces a machine will lead when the preferred replicas have taken over. */
+    int leadersOn(long machine) {
+        return leaders.getOrDefault(machine, 0);
+    }
+
+    /** Whether a replica runs or is about to, as far as the catalog knows. */
+    boolean works(Assignment replica) {
+        return !replica.isLost()
+                && isMember(replica.machine())
+                && machineOf(replica).isUp();
+    }
+
+    long workingVoters(Keyspace keyspace) {
+        return keyspace.replicas().stream()
+                .filter(keyspace::votes)
+                .filter(this::works)
+                .count();
+    }
+
+    boolean hasMajority(Keyspace keyspace) {
+        return 2 * workingVoters(keyspace)
+                > keyspace.replicas().stream().filter(keyspace::votes).count();
+    }
+
+    /** Whether a replica of this keyspace is being copied to a machine. */
+    boolean isCopying(Keyspace keyspace) {
+        return keyspace.staying().stream().anyMatch(replica -> !keyspace.votes(replica) && works(replica))
+                && hasMajority(keyspace);
+    }
+
+    /** The machines that can take a new replica, and do not fail together with any of {@code others}. */
+    List<Machine> apartFrom(List<Machine> others) {
+        return members().stream()
+                .filter(machine -> machine.hasReported() && machine.isUp() && !machine.draining())
+                .filter(machine -> others.stream().noneMatch(machine::failsWith))
+                .toList();
+    }
+
+    /** Of the machines with the most room, the one with the fewest replicas. */
+    Optional<Machine> best(List<Machine> candidates) {
+        return candidates.stream()
+                .max(Comparator.comparingLong(Machine::roomBytes))
+                .flatMap(roomiest -> candidates.stream()
+                        .filter(machine -> hasAsMuchRoom(machine, roomiest))
+                        .min(Comparator.<Machine>comparingInt(machine -> replicasOn(machine.id()))
+                                .thenComparingLong(machine -> -machine.roomBytes())));
+    }
+
+    static boolean hasAsMuchRoom(Machine machine, Machine other) {
+        return machine.roomBytes() >= ALIKE * other.roomBytes();
+    }
+}

@@ -1,0 +1,213 @@
+package io.raftkv.server.keyspace;
+
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.storage.Replica;
+import io.raftkv.server.catalog.Assignment;
+import io.raftkv.server.catalog.Assignment.Stage;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.Changes;
+import io.raftkv.server.catalog.Keyspace;
+import io.raftkv.server.proto.CatalogChange;
+import io.raftkv.server.proto.CatalogChange.Report.Event;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The life of one replica on this machine. Used only by the loop of the {@link CatalogFollower}. */
+final class LocalReplica {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
+
+    /** The pause after the disk has refused something, or a node has failed. */
+    static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** How long the first leader waits for the other founders. */
+    private static final long FOUNDERS_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final String MISSING = "its data is missing";
+
+    private final Replica replica;
+    private final FirstKeyspace first;
+    private final LocalReplicas site;
+    private final Runnable wake;
+    private final Attempts attempts;
+    private final long knownSince;
+
+    private @Nullable RaftNode<?> node;
+    private volatile @Nullable Throwable failure;
+    private boolean isCreated;
+    private String trouble = "";
+    private long retryAt;
+
+    /** Does nothing on disk before {@code notBefore}. */
+    LocalReplica(Replica replica, FirstKeyspace first, LocalReplicas site, Runnable wake, long notBefore) {
+        this.replica = replica;
+        this.first = first;
+        this.site = site;
+        this.wake = wake;
+        this.attempts = new Attempts(wake);
+        this.knownSince = notBefore;
+        this.retryAt = notBefore;
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    boolean isRunning() {
+        return node != null;
+    }
+
+    /** Whether its successor on this machine would probably fail in the same way. */
+    boolean hasFailed() {
+        return !trouble.isEmpty() && !trouble.equals(MISSING);
+    }
+
+    /**
+     * Creates or starts the replica if that is due. An empty directory is created only for a replica that has never run,
+     * because one that has would have forgotten its votes and entries (known bug wiped-voter). An old catalog may call a
+     * replica planned that has run since, so that takes a current one. Starting with existing data is always safe.
+     *
+     * @param isCurrent whether the catalog has everything that was committed before this process began
+     */
+    void provide(Keyspace keyspace, Assignment assignment, boolean isCurrent, long now) {
+        Throwable ofNode = failure;
+        if (ofNode != null) {
+            stop();
+            suffer(keyspace, "it has failed: " + reasonOf(ofNode), now);
+        }
+        if (node != null || now < retryAt) {
+            return;
+        }
+        try {
+            if (assignment.stage() == Stage.PLANNED) {
+                if (isCurrent && !isCreated) {
+                    site.delete(replica); // an earlier creation may have been interrupted
+                    site.create(replica);
+                    isCreated = true;
+                    trouble = "";
+                }
+            } else if (site.has(replica)) {
+                start(new Launch(keyspace, replica), now);
+            } else if (isCurrent) { // otherwise it may just have been removed
+                suffer(keyspace, MISSING, now);
+            }
+        } catch (RuntimeException e) {
+            suffer(keyspace, "it cannot start: " + reasonOf(e), now);
+        }
+    }
+
+    /** The first leader asks for votes as soon as it starts, so it waits until enough founders can answer. */
+    private void start(Launch launch, long now) {
+        Keyspace keyspace = launch.keyspace();
+        long listening = keyspace.replicas().stream()
+                .filter(other -> other.server() != replica.server() && other.stage() == Stage.VOTER)
+                .count();
+        if (launch.leadsFirst() && listening < keyspace.founders().size() / 2 && now < knownSince + FOUNDERS_NANOS) {
+            return;
+        }
+        RaftNode<?> started = site.start(launch);
+        node = started;
+        trouble = "";
+        var unused = started.failure().whenComplete((never, cause) -> {
+            failure = RaftNode.causeOf(cause);
+            wake.run();
+        });
+    }
+
+    private void suffer(Keyspace keyspace, String newTrouble, long now) {
+        if (!newTrouble.equals(trouble)) {
+            LOG.warn(
+                    "a replica cannot run, and is replaced if its keyspace has a majority: {} keyspace={} replica={}",
+                    newTrouble,
+                    keyspace.name(),
+                    replica);
+        }
+        trouble = newTrouble;
+        retryAt = now + RETRY_NANOS;
+    }
+
+    /**
+     * Tells the catalog what has happened here, or takes the next step as the leader.
+     *
+     * @return when to come back even if nothing wakes the loop
+     */
+    long act(Catalog catalog, Keyspace keyspace, Assignment assignment, long now) {
+        if (!attempts.mayBegin(now)) {
+            return attempts.deadline(now);
+        }
+        RaftNode<?> running = node;
+        CatalogChange news = running == null ? newsWhileDown(assignment) : news(keyspace, assignment, running.status());
+        if (news != null) {
+            attempts.begin(first.record(news), now);
+        } else if (running != null
+                && GroupStep.next(catalog, replica.group(), running.status()).isPresent()) {
+            attempts.begin(lead(running), now);
+        }
+        return LoopBody.WHEN_WOKEN;
+    }
+
+    private @Nullable CatalogChange newsWhileDown(Assignment assignment) {
+        if (!trouble.isEmpty()) {
+            return assignment.isLost() ? null : Changes.lost(replica.group(), replica.server(), trouble);
+        }
+        return isCreated && assignment.stage() == Stage.PLANNED ? report(Event.CREATED) : null;
+    }
+
+    private @Nullable CatalogChange news(Keyspace keyspace, Assignment assignment, RaftStatus status) {
+        if (assignment.isLost()) {
+            return report(Event.RECOVERED);
+        }
+        if (status.role() == RoleName.LEADER && status.term() > keyspace.term()) {
+            return Changes.leads(replica.group(), replica.server(), status.term());
+        }
+        return assignment.stage() == Stage.CREATED && keyspace.votes(assignment) ? report(Event.VOTES) : null;
+    }
+
+    private CatalogChange report(Event event) {
+        return Changes.report(replica.group(), replica.server(), event);
+    }
+
+    /**
+     * Decides again, after a linearizable read of both groups. A deposed leader might otherwise report that a replica has
+     * left when it just has not heard of it joining, and that replica would be deleted.
+     */
+    private CompletableFuture<?> lead(RaftNode<?> running) {
+        return first.latestCatalog()
+                .thenCompose(catalog -> running.read().thenApply(index -> {
+                    RaftStatus status = running.status();
+                    return status.commitIndex() < index
+                            ? null
+                            : GroupStep.next(catalog, replica.group(), status).orElse(null);
+                }))
+                .thenCompose(step -> switch (step) {
+                    case null -> CompletableFuture.<Void>completedFuture(null);
+                    case GroupStep.Report(var change) -> first.record(change);
+                    case GroupStep.Change(var change) -> CompletableFuture.allOf(running.changeMembers(change));
+                    case GroupStep.HandOver(long server) -> CompletableFuture.allOf(running.transferLeadership(server));
+                });
+    }
+
+    void stop() {
+        if (node == null) {
+            return;
+        }
+        node = null;
+        try {
+            site.stop(replica);
+        } catch (RuntimeException e) {
+            LOG.warn("a replica did not stop cleanly replica={} cause={}", replica, reasonOf(e));
+        }
+        failure = null;
+    }
+
+    static String reasonOf(Throwable cause) {
+        return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    }
+}
