@@ -9,6 +9,7 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.MemberException;
@@ -74,6 +75,8 @@ final class Answers {
             case MemberException refused ->
                 Status.fromCode(Status.Code.valueOf(refused.error().statusCode()))
                         .withDescription(refused.error().text());
+            case CatalogException refused ->
+                Status.fromCode(Status.Code.valueOf(refused.kind().name())).withDescription(refused.getMessage());
             case Admission.RefusedException refused -> Status.FAILED_PRECONDITION.withDescription(refused.getMessage());
             case RaftException raft -> statusOf(raft);
             case CancellationException stopped -> Status.UNAVAILABLE.withDescription("etcdserver: server stopped");

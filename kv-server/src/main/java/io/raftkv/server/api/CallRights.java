@@ -17,7 +17,8 @@ enum CallRights {
             "etcdserverpb.Auth/Authenticate",
             "grpc.health.v1.Health/Check",
             "grpc.health.v1.Health/Watch",
-            "grpc.reflection.v1.ServerReflection/ServerReflectionInfo"),
+            "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+            "raftkv.Keyspaces/Which"),
 
     /** Any user may make the call. */
     USER(
@@ -90,7 +91,12 @@ enum CallRights {
             "etcdserverpb.Cluster/MemberPromote",
             "etcdserverpb.Cluster/MemberRemove",
             "etcdserverpb.Cluster/MemberUpdate",
-            "etcdserverpb.KV/Compact");
+            "etcdserverpb.KV/Compact",
+            "raftkv.Keyspaces/Add",
+            "raftkv.Keyspaces/Drain",
+            "raftkv.Keyspaces/Move",
+            "raftkv.Keyspaces/Remove",
+            "raftkv.Keyspaces/Status");
 
     private static final Map<String, CallRights> ALL = new HashMap<>();
 
