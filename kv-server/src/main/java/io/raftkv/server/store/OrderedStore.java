@@ -115,7 +115,7 @@ public interface OrderedStore extends AutoCloseable {
 
     /**
      * Flushes, and releases all resources. Open views stay readable; their resources are released when the last one is
-     * closed.
+     * closed. A store that shares its files with others leaves the flush to the owner of the files.
      */
     @Override
     void close();

@@ -3,6 +3,10 @@ package io.raftkv.server.store.memory;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
+import io.raftkv.server.store.ContentsFile;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /** The part of a snapshot that a {@link MemoryStore} has received so far. */
@@ -24,9 +28,16 @@ final class MemoryReceiver implements SnapshotReceiver {
         return complete;
     }
 
-    /** All bytes of a complete snapshot, from 0 to the limit. */
-    ByteBuffer content() {
-        return content.duplicate().flip();
+    /** Decodes a complete snapshot. */
+    MemoryStore.Contents contents() {
+        var decoded = new MemoryStore();
+        try (var transaction = decoded.begin()) {
+            ContentsFile.read(new ByteArrayInputStream(content.array()), transaction::put);
+            transaction.commit();
+        } catch (IOException e) {
+            throw new UncheckedIOException("could not read from an array", e);
+        }
+        return decoded.current();
     }
 
     @Override

@@ -3,6 +3,10 @@ package io.raftkv.server.store.memory;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
+import io.raftkv.server.store.ContentsFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -15,7 +19,13 @@ import java.util.List;
 record MemorySnapshot(SnapshotManifest manifest, ByteBuffer file) implements Snapshot {
 
     static MemorySnapshot of(MemoryStore.Contents contents, long id, long lastIncludedIndex) {
-        ByteBuffer file = ContentsFile.encode(contents);
+        var bytes = new ByteArrayOutputStream();
+        try {
+            ContentsFile.write(new MemoryView(contents), bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException("could not write to an array", e);
+        }
+        var file = ByteBuffer.wrap(bytes.toByteArray());
         var files = List.of(new SnapshotFile("contents", file.limit()));
         return new MemorySnapshot(new SnapshotManifest(id, lastIncludedIndex, files), file);
     }

@@ -85,7 +85,7 @@ public final class MemoryStore implements OrderedStore {
                 || complete.manifest().lastIncludedIndex() != lastIncludedIndex) {
             throw DamagedStoreException.snapshotMissing(lastIncludedIndex);
         }
-        Contents contents = ContentsFile.decode(complete.content());
+        Contents contents = complete.contents();
         check.accept(new MemoryView(contents));
         flushed = contents;
         committed.set(contents);
@@ -117,7 +117,7 @@ public final class MemoryStore implements OrderedStore {
         }
     }
 
-    private Contents current() {
+    Contents current() {
         return Objects.requireNonNull(committed.get());
     }
 

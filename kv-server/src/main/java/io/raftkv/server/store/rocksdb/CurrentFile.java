@@ -40,14 +40,16 @@ record CurrentFile(long number, long snapshotId) {
      * @throws StorageException if the format is newer than this version supports
      */
     static Optional<CurrentFile> read(Disk disk) throws IOException {
-        if (!disk.exists(NAME)) {
-            return Optional.empty();
-        }
+        return disk.exists(NAME) ? Optional.of(parse(text(disk, NAME), disk.describe())) : Optional.empty();
+    }
+
+    /** The content of a small file. */
+    static String text(Disk disk, String name) throws IOException {
         var bytes = ByteBuffer.allocate(MAX_BYTES);
-        try (var file = disk.open(NAME)) {
+        try (var file = disk.open(name)) {
             file.read(bytes, 0);
         }
-        return Optional.of(parse(StandardCharsets.US_ASCII.decode(bytes.flip()).toString(), disk.describe()));
+        return StandardCharsets.US_ASCII.decode(bytes.flip()).toString();
     }
 
     /**
@@ -56,7 +58,7 @@ record CurrentFile(long number, long snapshotId) {
      * @param store the directory of the store, for messages
      */
     static CurrentFile parse(String text, String store) {
-        refuseLaterFormat(text, store);
+        refuseLaterFormat(NAME, text, store);
         var fields = FORMAT.matcher(text);
         if (!fields.matches() || !checksum(fields.group(1)).equals(fields.group(4))) {
             throw new DamagedStoreException("file " + NAME + " of the store in " + store
@@ -65,10 +67,11 @@ record CurrentFile(long number, long snapshotId) {
         return new CurrentFile(Long.parseLong(fields.group(2)), HexFormat.fromHexDigitsToLong(fields.group(3)));
     }
 
-    private static void refuseLaterFormat(String text, String store) {
+    /** Throws if the text of a file is intact and begins with a format version. */
+    static void refuseLaterFormat(String name, String text, String store) {
         var later = LATER_FORMAT.matcher(text);
         if (later.matches() && checksum(later.group(1)).equals(later.group(3))) {
-            throw new StorageException("file " + NAME + " of the store in " + store + " has format version "
+            throw new StorageException("file " + name + " of the store in " + store + " has format version "
                     + later.group(2) + ", but this release knows only version 1: start the release that wrote it, or a"
                     + " later one");
         }
@@ -77,12 +80,17 @@ record CurrentFile(long number, long snapshotId) {
     /** Replaces the file durably. A crash leaves either the old or the new content. */
     void write(Disk disk) throws IOException {
         String fields = "directory " + number + "\nsnapshot " + HexFormat.of().toHexDigits(snapshotId) + "\n";
+        replace(disk, NAME, fields);
+    }
+
+    /** Replaces a file durably and atomically by one with these fields and a checksum. */
+    static void replace(Disk disk, String name, String fields) throws IOException {
         disk.delete(TEMPORARY_NAME);
         try (var file = disk.create(TEMPORARY_NAME)) {
             file.write(new ByteBuffer[] {StandardCharsets.US_ASCII.encode(withChecksum(fields))}, 0);
             file.force();
         }
-        disk.rename(TEMPORARY_NAME, NAME);
+        disk.rename(TEMPORARY_NAME, name);
         disk.forceDirectory("");
     }
 

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges all files of a store, which frees the space of deleted data. RocksDB itself merges files only when there are
+ * Merges all files with data of one store, which frees the space of deleted data. RocksDB itself merges files only when there are
  * many of them. Run by one thread; any thread can stop it.
  */
 final class FullMerge {
@@ -18,6 +18,9 @@ final class FullMerge {
 
     /** The space that always stays free for the log. */
     private static final long LEFT_FREE_BYTES = 8L << 20;
+
+    /** An estimate of the most data of other stores that is in the same files: the newest ones, and those at the ends. */
+    private static final long NEIGHBORS_BYTES = 256L << 20;
 
     private static final long MIB = 1 << 20;
 
@@ -30,12 +33,16 @@ final class FullMerge {
      * @return false if the disk has too little space for the merged files in addition to the current ones
      * @throws CancellationException after {@link #stop}
      */
-    boolean run(RocksDatabase database) {
-        database.flush();
+    boolean run(Region region) {
+        checkNotStopped();
+        region.flush();
+        var database = region.database();
         long free = SpaceLimit.freeBytes(database.directory());
-        long needed = LEFT_FREE_BYTES + database.sum("rocksdb.total-sst-files-size");
+        long own = region.fileBytes();
+        long besides = LEFT_FREE_BYTES + Math.clamp(database.fileBytes() - own, 0, NEIGHBORS_BYTES);
+        long needed = besides + own;
         if (needed > free) {
-            needed = LEFT_FREE_BYTES + dataBytes(database);
+            needed = besides + dataBytes(region);
         }
         if (needed > free) {
             LOG.warn(
@@ -47,10 +54,8 @@ final class FullMerge {
             return false;
         }
         database.limit().lift();
-        try (var options = begin()) {
-            for (ColumnFamilyHandle family : database.families()) {
-                database.db().compactRange(family, null, null, options);
-            }
+        try {
+            region.merge(begin());
             return true;
         } catch (RocksDBException e) {
             checkNotStopped();
@@ -65,9 +70,10 @@ final class FullMerge {
      * The size of the data to merge, which the merged files will contain compressed. Reads all of it, as the merge
      * itself does.
      */
-    private long dataBytes(RocksDatabase database) {
+    private long dataBytes(Region region) {
+        var database = region.database();
         long bytes = 0;
-        try (var options = new ReadOptions().setFillCache(false)) {
+        try (var options = new ReadOptions(region.readOptions()).setFillCache(false)) {
             for (ColumnFamilyHandle family : database.families()) {
                 try (var entries = database.db().newIterator(family, options)) {
                     for (entries.seekToFirst(); entries.isValid(); entries.next()) {
@@ -91,7 +97,10 @@ final class FullMerge {
     }
 
     private synchronized void end() {
-        running = null;
+        if (running != null) {
+            running.close();
+            running = null;
+        }
     }
 
     private synchronized void checkNotStopped() {

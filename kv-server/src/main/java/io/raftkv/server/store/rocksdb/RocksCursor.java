@@ -4,18 +4,18 @@ import io.raftkv.server.store.Cursor;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** A cursor over one column family. It distinguishes the end of the data from a read error. */
-record RocksCursor(RocksDatabase database, RocksIterator iterator) implements Cursor {
+/** A cursor over a region of one column family. It distinguishes the end of the data from a read error. */
+record RocksCursor(Region region, RocksIterator iterator) implements Cursor {
 
     @Override
     public boolean seek(byte[] key) {
-        iterator.seek(key);
+        iterator.seek(region.stored(key));
         return isOnEntry();
     }
 
     @Override
     public boolean seekBackward(byte[] key) {
-        iterator.seekForPrev(key);
+        iterator.seekForPrev(region.stored(key));
         return isOnEntry();
     }
 
@@ -33,7 +33,7 @@ record RocksCursor(RocksDatabase database, RocksIterator iterator) implements Cu
 
     @Override
     public byte[] key() {
-        return iterator.key();
+        return region.key(iterator.key());
     }
 
     @Override
@@ -53,7 +53,7 @@ record RocksCursor(RocksDatabase database, RocksIterator iterator) implements Cu
         try {
             iterator.status();
         } catch (RocksDBException e) {
-            throw database.failed("read", e);
+            throw region.database().failed("read", e);
         }
         return false;
     }

@@ -11,7 +11,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
@@ -23,7 +24,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /**
- * An open RocksDB directory with one owner and temporary users: views, transactions and calls. Its native memory is
+ * An open RocksDB directory with one owner and temporary users, its {@link Region regions}. Its native memory is
  * freed when the owner has released it and no user is left, so freed memory is never accessed.
  */
 final class RocksDatabase {
@@ -37,7 +38,7 @@ final class RocksDatabase {
     private final ReadOptions durableReadOptions = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
 
     /** The number of users, including the owner until it has released the database. */
-    private final AtomicInteger users = new AtomicInteger(1);
+    private final UseCount users = new UseCount();
 
     private Runnable afterwards = () -> {};
 
@@ -58,7 +59,12 @@ final class RocksDatabase {
      * @throws StorageException if the directory is damaged or not writable
      */
     static RocksDatabase open(Path directory) {
-        return open(directory, RocksDB::open);
+        return open(directory, RocksTuning::new, RocksDB::open);
+    }
+
+    /** Like {@link #open(Path)}, for a database that many stores share. */
+    static RocksDatabase openShared(Path directory) {
+        return open(directory, RocksTuning::shared, RocksDB::open);
     }
 
     /**
@@ -67,7 +73,7 @@ final class RocksDatabase {
      * @throws StorageException if the directory is damaged
      */
     static RocksDatabase openReadOnly(Path directory) {
-        return open(directory, RocksDB::openReadOnly);
+        return open(directory, RocksTuning::new, RocksDB::openReadOnly);
     }
 
     @FunctionalInterface
@@ -77,9 +83,9 @@ final class RocksDatabase {
                 throws RocksDBException;
     }
 
-    private static RocksDatabase open(Path directory, Opening opening) {
+    private static RocksDatabase open(Path directory, Supplier<RocksTuning> settings, Opening opening) {
         RocksLibrary.load();
-        var tuning = new RocksTuning();
+        var tuning = settings.get();
         List<Space> spaces = List.of(Space.values());
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (Space space : spaces) {
@@ -108,11 +114,11 @@ final class RocksDatabase {
 
     /** Registers a user until the matching {@link #exit}. Returns false if the database is closed. */
     boolean enter() {
-        return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+        return users.enter();
     }
 
     void exit() {
-        if (users.decrementAndGet() == 0) {
+        if (users.exit()) {
             families.values().forEach(ColumnFamilyHandle::close);
             db.close();
             writeOptions.close();
@@ -140,8 +146,15 @@ final class RocksDatabase {
 
     /** A view of the current state, for use by the owner. */
     ReadView view() {
-        enter();
-        return new RocksView(this);
+        return new RocksView(Region.whole(this));
+    }
+
+    byte @Nullable [] get(Space space, byte[] key, ReadOptions options) {
+        try {
+            return db.get(family(space), options, key);
+        } catch (RocksDBException e) {
+            throw failed("read", e);
+        }
     }
 
     /** Makes everything written so far durable, with all column families at the same state. */
@@ -167,6 +180,16 @@ final class RocksDatabase {
         } catch (RocksDBException e) {
             throw failed("set up", e);
         }
+    }
+
+    /** Whether the disk has enough space to merge the small files that frequent flushes leave. */
+    boolean hasRoomToFlush() {
+        return SpaceLimit.freeBytes(directory) >= SpaceLimit.SCARCE_BYTES;
+    }
+
+    /** The size of all table files, including those that only an open view still needs. */
+    long fileBytes() {
+        return sum("rocksdb.total-sst-files-size");
     }
 
     /** The sum of a numeric property over all column families. */

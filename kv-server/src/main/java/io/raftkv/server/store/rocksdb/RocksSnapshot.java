@@ -20,9 +20,9 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
 /**
- * A RocksDB checkpoint: a directory of links to the current tables. The tables do not change while the database
- * continues. They need additional disk space once the database has replaced them. Closing the snapshot deletes the
- * directory.
+ * A snapshot in a directory, which is deleted when the snapshot is closed. For a whole database it is a RocksDB
+ * checkpoint: links to the current tables, which need additional disk space once the database has replaced them. For a
+ * store in a shared database it is a {@link RegionFile}.
  */
 final class RocksSnapshot implements Snapshot {
     private final Path directory;
@@ -56,6 +56,28 @@ final class RocksSnapshot implements Snapshot {
         } catch (IOException e) {
             StoreDirectory.deleteUnused(directory);
             throw unreadable(directory, e);
+        } catch (RuntimeException e) {
+            StoreDirectory.deleteUnused(directory);
+            throw e;
+        }
+    }
+
+    /**
+     * Copies a state into a file, so that no view stays open during the transfer. A view would keep the deleted data of
+     * all stores in the database.
+     *
+     * @param directory must not exist
+     */
+    static RocksSnapshot copy(ReadView state, Path directory, long id, long lastIncludedIndex) {
+        try {
+            RegionFile.write(state, Files.createDirectory(directory).resolve(RegionFile.NAME));
+            return new RocksSnapshot(directory, new SnapshotManifest(id, lastIncludedIndex, files(directory)));
+        } catch (IOException e) {
+            StoreDirectory.deleteUnused(directory);
+            throw new StorageException(
+                    "a snapshot cannot be written to " + directory + ": " + FileTrouble.reason(e)
+                            + "; check the disk or free some space, then restart",
+                    e);
         } catch (RuntimeException e) {
             StoreDirectory.deleteUnused(directory);
             throw e;

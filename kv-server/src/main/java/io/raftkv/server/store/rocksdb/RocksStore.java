@@ -5,7 +5,6 @@ import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
@@ -13,11 +12,8 @@ import io.raftkv.server.store.Transaction;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
 
 /**
  * An {@link OrderedStore} on RocksDB, with a column family for each space and no write-ahead log. All column families
@@ -30,13 +26,12 @@ public final class RocksStore implements OrderedStore {
     private final StoreDirectory directory;
     private final SnapshotInbox inbox;
     private final FullMerge merge = new FullMerge();
-    private volatile RocksDatabase live;
-    private volatile boolean closed;
+    private final LiveRegion live;
 
-    private RocksStore(StoreDirectory directory, SnapshotInbox inbox, RocksDatabase live) {
+    private RocksStore(StoreDirectory directory, SnapshotInbox inbox, RocksDatabase database) {
         this.directory = directory;
         this.inbox = inbox;
-        this.live = live;
+        this.live = new LiveRegion(Region.whole(database), "the store in " + directory.describe());
     }
 
     /**
@@ -56,71 +51,52 @@ public final class RocksStore implements OrderedStore {
         }
         try {
             directory.opened();
-            return new RocksStore(directory, inbox(directory), live);
+            return new RocksStore(
+                    directory, directory.inbox(StoreDirectory.INBOX, directory.installedSnapshot()), live);
         } catch (RuntimeException e) {
             live.release(directory::close);
             throw e;
         }
     }
 
-    /** After a crash, the inbox may still contain a snapshot that was already installed. */
-    private static SnapshotInbox inbox(StoreDirectory directory) {
-        var inbox = new SnapshotInbox(directory.disk(), StoreDirectory.INBOX);
-        SnapshotManifest received = inbox.completed();
-        if (received != null && received.id() == directory.installedSnapshot()) {
-            inbox.discard();
-        }
-        return inbox;
-    }
-
     @Override
     public ReadView view() {
-        return new RocksView(enter());
+        return live.view();
     }
 
     @Override
     public Transaction begin() {
-        return new RocksTransaction(enter());
+        return live.begin();
     }
 
     @Override
     public void flush() {
-        run(RocksDatabase::flush);
+        live.run(Region::flush);
     }
 
     /** Flushes, unless the disk is so full that the small files might not be merged. */
     public void flushIfThereIsRoom() {
-        run(database -> {
-            if (SpaceLimit.freeBytes(database.directory()) >= SpaceLimit.SCARCE_BYTES) {
-                database.flush();
+        live.run(region -> {
+            if (region.database().hasRoomToFlush()) {
+                region.flush();
             }
         });
     }
 
     @Override
     public byte @Nullable [] get(Space space, byte[] key) {
-        return get(space, key, RocksDatabase::readOptions);
+        return live.get(space, key);
     }
 
     @Override
     public byte @Nullable [] getDurable(Space space, byte[] key) {
-        return get(space, key, RocksDatabase::durableReadOptions);
-    }
-
-    private byte @Nullable [] get(Space space, byte[] key, Function<RocksDatabase, ReadOptions> options) {
-        var database = enter();
-        try {
-            return database.db().get(database.family(space), options.apply(database), key);
-        } catch (RocksDBException e) {
-            throw database.failed("read", e);
-        } finally {
-            database.exit();
-        }
+        return live.getDurable(space, key);
     }
 
     @Override
     public Snapshot snapshot(long id, ToLongFunction<ReadView> lastIncludedIndex) {
-        return call(database -> RocksSnapshot.take(database, directory.checkpoint(id), id, lastIncludedIndex));
+        return live.call(
+                region -> RocksSnapshot.take(region.database(), directory.checkpoint(id), id, lastIncludedIndex));
     }
 
     @Override
@@ -130,10 +106,7 @@ public final class RocksStore implements OrderedStore {
 
     @Override
     public void install(long lastIncludedIndex, Consumer<ReadView> check) {
-        SnapshotManifest received = inbox.completed();
-        if (received == null || received.lastIncludedIndex() != lastIncludedIndex) {
-            throw DamagedStoreException.snapshotMissing(lastIncludedIndex);
-        }
+        SnapshotManifest received = StoreDirectory.received(inbox, lastIncludedIndex);
         RocksDatabase next = openReceived(received, check);
         try {
             directory.switchToNext(received.id());
@@ -141,9 +114,9 @@ public final class RocksStore implements OrderedStore {
             next.release();
             throw e;
         }
-        var former = live;
-        live = next;
-        former.release(() -> StoreDirectory.deleteUnused(former.directory()));
+        var former = live.peek();
+        live.replace(Region.whole(next));
+        release(former, () -> StoreDirectory.deleteUnused(former.database().directory()));
         inbox.discard();
     }
 
@@ -161,7 +134,7 @@ public final class RocksStore implements OrderedStore {
 
     @Override
     public boolean reclaim() {
-        return call(merge::run);
+        return live.call(merge::run);
     }
 
     @Override
@@ -174,14 +147,13 @@ public final class RocksStore implements OrderedStore {
      * second, by one thread.
      */
     public void followFreeSpace() {
-        run(RocksDatabase::followFreeSpace);
+        live.run(region -> region.database().followFreeSpace());
     }
 
     /** {@inheritDoc} Leaves as much space free as merging files does. */
     @Override
     public @Nullable FileChannel temporaryFile(long bytes) {
-        boolean fits = SpaceLimit.freeBytes(live.directory()) >= SpaceLimit.LEFT_FREE_BYTES + bytes;
-        return fits ? directory.temporaryFile() : null;
+        return directory.temporaryFile(bytes);
     }
 
     /** {@inheritDoc} Files that only an open view still needs do not count. */
@@ -197,53 +169,29 @@ public final class RocksStore implements OrderedStore {
 
     @Override
     public void close() {
-        if (closed) {
+        if (live.isClosed()) {
             return;
         }
         try {
             flush();
         } finally {
-            closed = true;
-            live.release(directory::close);
+            live.close();
+            release(live.peek(), directory::close);
         }
     }
 
     /** The current database, for callers that know that the store stays open and its contents are not replaced. */
     RocksDatabase live() {
-        return live;
+        return live.peek().database();
     }
 
-    /** The current database, whose native memory is kept until the matching {@link RocksDatabase#exit}. */
-    private RocksDatabase enter() {
-        while (!closed) {
-            var database = live;
-            if (database.enter()) {
-                return database;
-            }
-            // The database was replaced meanwhile, so the next attempt finds its successor.
-        }
-        throw new StorageException("the store in " + directory.describe() + " is closed");
+    /** Runs {@code afterwards} when the region's database is closed, which is now or after its last view. */
+    private static void release(Region region, Runnable afterwards) {
+        region.database().release(afterwards);
+        region.release();
     }
 
     private long sum(String property) {
-        return call(database -> database.sum(property));
-    }
-
-    private <T> T call(Function<RocksDatabase, T> work) {
-        var database = enter();
-        try {
-            return work.apply(database);
-        } finally {
-            database.exit();
-        }
-    }
-
-    private void run(Consumer<RocksDatabase> work) {
-        var database = enter();
-        try {
-            work.accept(database);
-        } finally {
-            database.exit();
-        }
+        return live.call(region -> region.database().sum(property));
     }
 }

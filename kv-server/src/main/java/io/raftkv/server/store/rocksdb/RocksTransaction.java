@@ -15,21 +15,30 @@ final class RocksTransaction implements Transaction {
     /** Larger transactions are not kept in the Java heap. */
     private static final int MAX_GATHERED_BYTES = 4 << 20;
 
+    /** Roughly what RocksDB needs in memory for a write, besides the key and the value. */
+    private static final int BYTES_PER_WRITE = 24;
+
+    private final Region region;
     private final RocksDatabase database;
     private final GatheredWrites gathered;
 
     /** Replaces {@code gathered} after a read, or if there are many writes. */
     private @Nullable WriteBatchWithIndex searchable;
 
-    RocksTransaction(RocksDatabase database) {
-        this.database = database;
+    private long bytes;
+
+    /** Takes over one use of the region. */
+    RocksTransaction(Region region) {
+        this.region = region;
+        this.database = region.database();
         this.gathered = new GatheredWrites(database);
     }
 
     @Override
     public byte @Nullable [] get(Space space, byte[] key) {
         try {
-            return searchable().getFromBatchAndDB(database.db(), database.family(space), database.readOptions(), key);
+            return searchable()
+                    .getFromBatchAndDB(database.db(), database.family(space), region.readOptions(), region.stored(key));
         } catch (RocksDBException e) {
             throw database.failed("read", e);
         }
@@ -40,8 +49,8 @@ final class RocksTransaction implements Transaction {
         try {
             var family = database.family(space);
             var batch = searchable();
-            var base = database.db().newIterator(family, database.readOptions());
-            return new RocksCursor(database, batch.newIteratorWithBase(family, base, database.readOptions()));
+            var base = database.db().newIterator(family, region.readOptions());
+            return new RocksCursor(region, batch.newIteratorWithBase(family, base, region.readOptions()));
         } catch (RocksDBException e) {
             throw database.failed("read", e);
         }
@@ -57,6 +66,11 @@ final class RocksTransaction implements Transaction {
 
     @Override
     public void put(Space space, byte[] key, byte[] value) {
+        bytes += BYTES_PER_WRITE + key.length + value.length;
+        putStored(space, region.stored(key), value);
+    }
+
+    private void putStored(Space space, byte[] key, byte[] value) {
         try {
             if (searchable == null && gathered.size() < MAX_GATHERED_BYTES) {
                 gathered.put(space, key, value);
@@ -70,6 +84,11 @@ final class RocksTransaction implements Transaction {
 
     @Override
     public void delete(Space space, byte[] key) {
+        bytes += BYTES_PER_WRITE + key.length;
+        deleteStored(space, region.stored(key));
+    }
+
+    private void deleteStored(Space space, byte[] key) {
         if (searchable == null) {
             gathered.delete(space, key);
             return;
@@ -83,6 +102,20 @@ final class RocksTransaction implements Transaction {
 
     @Override
     public void commit() {
+        var backlog = region.backlog();
+        if (backlog == null) {
+            write();
+        } else if (bytes > 0) {
+            byte[] mark = backlog.beforeWrite(bytes);
+            if (mark != null) {
+                putStored(Space.META, backlog.markKey(), mark);
+            }
+            write();
+            backlog.afterWrite();
+        }
+    }
+
+    private void write() {
         try {
             if (searchable != null) {
                 database.db().write(database.writeOptions(), searchable);
@@ -101,6 +134,6 @@ final class RocksTransaction implements Transaction {
         if (searchable != null) {
             searchable.close();
         }
-        database.exit();
+        region.exit();
     }
 }

@@ -38,7 +38,10 @@ final class RocksTuning implements AutoCloseable {
     /** RocksDB's default, 1 MiB for each column family, would make a small store appear much larger than it is. */
     private static final long WRITE_BUFFER_STEP_BYTES = 64L << 10;
 
-    private static final int BLOCK_BYTES = 8 << 10;
+    /** Smaller than RocksDB's 64 MiB, because merging one store rewrites its neighbors' data in the same files. */
+    private static final long SHARED_FILE_BYTES = 16L << 20;
+
+    static final int BLOCK_BYTES = 8 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int BACKGROUND_JOBS = 2;
     private static final int OPEN_FILES = 512;
@@ -81,6 +84,17 @@ final class RocksTuning implements AutoCloseable {
 
     RocksTuning() {
         limit.applyTo(dbOptions);
+    }
+
+    /**
+     * The settings for a database that many stores share. Their threads commit small transactions, which one thread
+     * inserts faster than it can wake the others to help. A waiting thread sleeps, because the processor is needed.
+     */
+    static RocksTuning shared() {
+        var tuning = new RocksTuning();
+        tuning.dbOptions.setAllowConcurrentMemtableWrite(false).setEnableWriteThreadAdaptiveYield(false);
+        tuning.familyOptions.setTargetFileSizeBase(SHARED_FILE_BYTES);
+        return tuning;
     }
 
     /** The limit for the size of the store's files. */

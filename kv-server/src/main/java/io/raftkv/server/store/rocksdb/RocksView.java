@@ -5,33 +5,31 @@ import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /** A view based on a RocksDB snapshot, which includes all column families. */
 final class RocksView implements ReadView {
+    private final Region region;
     private final RocksDatabase database;
     private final Snapshot snapshot;
     private final ReadOptions readOptions;
 
-    RocksView(RocksDatabase database) {
-        this.database = database;
+    /** Takes over one use of the region. */
+    RocksView(Region region) {
+        this.region = region;
+        this.database = region.database();
         this.snapshot = database.db().getSnapshot();
-        this.readOptions = new ReadOptions().setSnapshot(snapshot);
+        this.readOptions = new ReadOptions(region.readOptions()).setSnapshot(snapshot);
     }
 
     @Override
     public byte @Nullable [] get(Space space, byte[] key) {
-        try {
-            return database.db().get(database.family(space), readOptions, key);
-        } catch (RocksDBException e) {
-            throw database.failed("read", e);
-        }
+        return region.get(space, key, readOptions);
     }
 
     @Override
     public Cursor cursor(Space space) {
-        return new RocksCursor(database, database.db().newIterator(database.family(space), readOptions));
+        return new RocksCursor(region, database.db().newIterator(database.family(space), readOptions));
     }
 
     @Override
@@ -39,6 +37,6 @@ final class RocksView implements ReadView {
         readOptions.close();
         database.db().releaseSnapshot(snapshot);
         snapshot.close();
-        database.exit();
+        region.exit();
     }
 }

@@ -29,7 +29,9 @@ final class SpaceLimit implements AutoCloseable {
     private static final long OUT_OF_REACH_BYTES = 1L << 40;
 
     private final SstFileManager files;
-    private boolean lifted;
+
+    /** The number of merges for which the limit is lifted. */
+    private int lifted;
 
     SpaceLimit() {
         try {
@@ -51,7 +53,7 @@ final class SpaceLimit implements AutoCloseable {
      */
     synchronized boolean follow(Path directory) {
         long free = freeBytes(directory);
-        if (!lifted) {
+        if (lifted == 0) {
             files.setMaxAllowedSpaceUsage(files.getTotalSize() + free + OUT_OF_REACH_BYTES);
         }
         return free < SCARCE_BYTES;
@@ -59,12 +61,12 @@ final class SpaceLimit implements AutoCloseable {
 
     /** Removes the limit until {@link #restore}, for a merge whose result is known to fit. */
     synchronized void lift() {
-        lifted = true;
+        lifted++;
         files.setMaxAllowedSpaceUsage(0);
     }
 
     synchronized void restore(Path directory) {
-        lifted = false;
+        lifted--;
         follow(directory);
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,8 +125,47 @@ final class StoreDirectory implements AutoCloseable {
         return root.resolve(CHECKPOINT_PREFIX + Long.toHexString(snapshotId));
     }
 
-    /** A new file that is deleted when it is closed. If the process ends before that, the next start deletes it. */
-    FileChannel temporaryFile() {
+    /**
+     * The inbox in a subdirectory. After a crash, it may still contain the snapshot that was installed last, which is
+     * then deleted.
+     */
+    SnapshotInbox inbox(String name, long installedSnapshot) {
+        var inbox = new SnapshotInbox(disk, name);
+        SnapshotManifest received = inbox.completed();
+        if (received != null && received.id() == installedSnapshot) {
+            inbox.discard();
+        }
+        return inbox;
+    }
+
+    /**
+     * The snapshot that is to be installed.
+     *
+     * @throws DamagedStoreException if the inbox has no complete snapshot that ends at this index
+     */
+    static SnapshotManifest received(SnapshotInbox inbox, long lastIncludedIndex) {
+        SnapshotManifest received = inbox.completed();
+        if (received == null || received.lastIncludedIndex() != lastIncludedIndex) {
+            throw DamagedStoreException.snapshotMissing(lastIncludedIndex);
+        }
+        return received;
+    }
+
+    /** The path of a file or a subdirectory. */
+    Path resolve(String name) {
+        return root.resolve(name);
+    }
+
+    /**
+     * A new file that is deleted when it is closed. If the process ends before that, the next start deletes it.
+     *
+     * @return null if a file of this size would leave less space free than merging files does
+     */
+    @Nullable
+    FileChannel temporaryFile(long bytes) {
+        if (SpaceLimit.freeBytes(root) < SpaceLimit.LEFT_FREE_BYTES + bytes) {
+            return null;
+        }
         try {
             return FileChannel.open(
                     root.resolve(TEMPORARY_PREFIX + UUID.randomUUID()),
@@ -222,7 +262,7 @@ final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    private static StorageException failed(Path root, String what, IOException e) {
+    static StorageException failed(Path root, String what, IOException e) {
         return new StorageException(
                 "the store in " + root + " cannot " + what + ": " + FileTrouble.reason(e)
                         + "; check the disk and the directory's permissions, then restart",

@@ -26,5 +26,26 @@
  *
  * <p>After a crash before the third step, the inbox is still complete, and the installation is repeated. Other
  * leftovers are deleted at the next start.
+ *
+ * <h2>Many stores in one database</h2>
+ *
+ * <p>{@link io.raftkv.server.store.rocksdb.SharedRocks} uses the same directory and column families, with these
+ * differences: the file {@code FORMAT} has the version of the layout, the RocksDB directory is always {@code 1/}, each
+ * store has its own {@code inbox-<id>/}, and a snapshot is one compressed file with the entries of one store.
+ *
+ * <p>Each key begins with the number of a <em>region</em>. A region has one state of one store, and its number is never
+ * used again. Region 0 describes the others. All numbers have eight bytes and are big-endian.
+ *
+ * <table>
+ * <caption>The records of region 0</caption>
+ * <tr><th>key</th><th>value</th></tr>
+ * <tr><td>{@code n}</td><td>the highest number that a region has had</td></tr>
+ * <tr><td>{@code r}, region</td><td>roughly the bytes written to the region; exists as long as the region</td></tr>
+ * <tr><td>{@code s}, id of a store</td><td>its region, and the id of the snapshot that filled it or 0</td></tr>
+ * </table>
+ *
+ * <p>A snapshot is installed by copying its entries into a new region, checking them, changing the store's record, and
+ * flushing. A crash loses only the latest writes, so a record that survives has a complete region. The old region is
+ * erased when its last view is closed. The next start erases all regions that belong to no store.
  */
 package io.raftkv.server.store.rocksdb;

@@ -12,13 +12,17 @@ public final class CrashImage {
 
     /** Copies the directory of a running store to a new one. */
     public static void copy(RocksStore running, Path directory, Path to) {
+        copy(running.live(), directory, to);
+    }
+
+    static void copy(RocksDatabase running, Path directory, Path to) {
         try {
             // Pausing makes the copy consistent, because no file is created or deleted meanwhile.
-            running.live().db().pauseBackgroundWork();
+            running.db().pauseBackgroundWork();
             try {
                 copyFiles(directory, to);
             } finally {
-                running.live().db().continueBackgroundWork();
+                running.db().continueBackgroundWork();
             }
         } catch (RocksDBException e) {
             throw new AssertionError(e);

@@ -1,0 +1,179 @@
+package io.raftkv.server.store.rocksdb;
+
+import io.raftkv.server.store.BigEndian;
+import io.raftkv.server.store.ReadView;
+import io.raftkv.server.store.Space;
+import io.raftkv.server.store.Transaction;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.Range;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+
+/**
+ * The keys of a {@link RocksDatabase} that make up one state of a store: all of them, or those that begin with a number
+ * of eight bytes. A region has one owner and temporary users: views, transactions and calls. It keeps its database open
+ * until the owner has released it and no user is left.
+ */
+final class Region {
+    private final RocksDatabase database;
+    private final @Nullable Bounds bounds;
+    private final @Nullable Backlog backlog;
+    private final ReadOptions readOptions = new ReadOptions();
+    private final UseCount users = new UseCount();
+    private Runnable lastly = () -> {};
+
+    /** The keys from {@code lower}, which is also their prefix, to {@code upper}, exclusive. */
+    private record Bounds(long number, Slice lower, Slice upper) {}
+
+    private Region(RocksDatabase database, @Nullable Bounds bounds, @Nullable Backlog backlog) {
+        this.database = database;
+        this.bounds = bounds;
+        this.backlog = backlog;
+        if (bounds != null) {
+            // RocksDB stops there, so a cursor neither sees the neighbors' keys nor steps over their deleted ones.
+            readOptions.setIterateLowerBound(bounds.lower()).setIterateUpperBound(bounds.upper());
+        }
+        database.enter();
+    }
+
+    /** All keys of an open database. */
+    static Region whole(RocksDatabase database) {
+        return new Region(database, null, null);
+    }
+
+    /**
+     * The keys of an open database that begin with a number.
+     *
+     * @param number not negative
+     * @param backlog is told about each commit
+     */
+    static Region numbered(RocksDatabase database, long number, @Nullable Backlog backlog) {
+        var bounds = new Bounds(number, new Slice(BigEndian.of(number)), new Slice(BigEndian.of(number + 1)));
+        return new Region(database, bounds, backlog);
+    }
+
+    /** Registers a user until the matching {@link #exit}. Returns false if the region is closed. */
+    boolean enter() {
+        return users.enter();
+    }
+
+    void exit() {
+        if (users.exit()) {
+            try {
+                lastly.run();
+            } finally {
+                readOptions.close();
+                if (bounds != null) {
+                    bounds.lower().close();
+                    bounds.upper().close();
+                }
+                database.exit();
+            }
+        }
+    }
+
+    /** Ends the ownership; called once. */
+    void release() {
+        exit();
+    }
+
+    /**
+     * Ends the ownership; called once.
+     *
+     * @param lastly runs when no user is left, while the database is still open
+     */
+    void release(Runnable lastly) {
+        this.lastly = lastly;
+        exit();
+    }
+
+    /** A view of the current state, for the owner or a user. */
+    ReadView view() {
+        enter();
+        return new RocksView(this);
+    }
+
+    /** A new transaction, for the owner or a user. */
+    Transaction begin() {
+        enter();
+        return new RocksTransaction(this);
+    }
+
+    /** The key in the database for a key of the store. */
+    byte[] stored(byte[] key) {
+        if (bounds == null) {
+            return key;
+        }
+        var stored = new byte[Long.BYTES + key.length];
+        BigEndian.putLong(stored, 0, bounds.number());
+        System.arraycopy(key, 0, stored, Long.BYTES, key.length);
+        return stored;
+    }
+
+    /** The opposite of {@link #stored}. */
+    byte[] key(byte[] stored) {
+        return bounds == null ? stored : Arrays.copyOfRange(stored, Long.BYTES, stored.length);
+    }
+
+    byte @Nullable [] get(Space space, byte[] key, ReadOptions options) {
+        return database.get(space, stored(key), options);
+    }
+
+    /** Makes everything written to this region so far durable. */
+    void flush() {
+        if (backlog == null) {
+            database.flush();
+        } else {
+            backlog.flush();
+        }
+    }
+
+    /** The size of this region in the files. In a file with other regions, it is accurate to a block. */
+    long fileBytes() {
+        if (bounds == null) {
+            return database.fileBytes();
+        }
+        var range = List.of(new Range(bounds.lower(), bounds.upper()));
+        long bytes = 0;
+        for (ColumnFamilyHandle family : database.families()) {
+            bytes += database.db().getApproximateSizes(family, range, SizeApproximationFlag.INCLUDE_FILES)[0];
+        }
+        return bytes;
+    }
+
+    /** Merges the files that contain keys of this region. */
+    void merge(CompactRangeOptions options) throws RocksDBException {
+        for (ColumnFamilyHandle family : database.families()) {
+            if (bounds == null) {
+                database.db().compactRange(family, null, null, options);
+            } else {
+                // A view of a neighbor may have kept deleted data in the last level during an earlier merge.
+                options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+                database.db()
+                        .compactRange(
+                                family, bounds.lower().data(), bounds.upper().data(), options);
+            }
+        }
+    }
+
+    RocksDatabase database() {
+        return database;
+    }
+
+    /** For reads of the current state. They confine an iterator to this region. */
+    ReadOptions readOptions() {
+        return readOptions;
+    }
+
+    @Nullable
+    Backlog backlog() {
+        return backlog;
+    }
+}

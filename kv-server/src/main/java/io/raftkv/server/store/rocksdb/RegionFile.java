@@ -1,0 +1,125 @@
+package io.raftkv.server.store.rocksdb;
+
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.store.ContentsFile;
+import io.raftkv.server.store.DamagedStoreException;
+import io.raftkv.server.store.ReadView;
+import io.raftkv.server.store.Space;
+import io.raftkv.server.store.Transaction;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
+
+/**
+ * The only file in the snapshot of a store in a shared database: a {@link ContentsFile} in gzip format. Its keys do not
+ * include the number of the region, so no file can refer to another region than the one that it is read into.
+ */
+final class RegionFile {
+    /** The name includes the version of the format. */
+    static final String NAME = "contents-1.gz";
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** Small, because the commits of all other stores wait for each transaction. */
+    private static final int TRANSACTION_BYTES = 128 << 10;
+
+    private RegionFile() {}
+
+    static void write(ReadView state, Path file) throws IOException {
+        try (var raw = Files.newOutputStream(file);
+                var output = new BufferedOutputStream(new Compressor(raw, file), BUFFER_BYTES)) {
+            ContentsFile.write(state, output);
+        }
+    }
+
+    /**
+     * Copies the entries of a file into a region, which must be discarded if this fails.
+     *
+     * @throws DamagedStoreException if the file is damaged or malformed
+     */
+    static void read(Path file, Region into) {
+        try {
+            // Verifies the checksum first, because a damaged length could make one entry of the whole file.
+            try (var raw = Files.newInputStream(file);
+                    var input = new GZIPInputStream(raw, BUFFER_BYTES)) {
+                input.transferTo(OutputStream.nullOutputStream());
+            }
+            try (var raw = Files.newInputStream(file);
+                    var input = new BufferedInputStream(new GZIPInputStream(raw, BUFFER_BYTES), BUFFER_BYTES);
+                    var loader = new Loader(into)) {
+                ContentsFile.read(input, loader);
+                loader.transaction.commit();
+            }
+        } catch (ZipException | EOFException e) {
+            throw new DamagedStoreException("the received snapshot " + file + " is damaged: " + e, e);
+        } catch (IOException e) {
+            throw new StorageException(
+                    "the received snapshot " + file + " cannot be read: " + FileTrouble.reason(e)
+                            + "; check the disk, then restart",
+                    e);
+        }
+    }
+
+    /** Compresses quickly, and fails before the file takes the space that the log needs. */
+    private static final class Compressor extends GZIPOutputStream {
+        private static final long CHECK_EVERY_BYTES = 8L << 20;
+
+        private final Path file;
+        private long checkAt = CHECK_EVERY_BYTES;
+
+        Compressor(OutputStream output, Path file) throws IOException {
+            super(output, BUFFER_BYTES);
+            this.file = file;
+            def.setLevel(Deflater.BEST_SPEED);
+        }
+
+        @Override
+        protected void deflate() throws IOException {
+            super.deflate();
+            if (def.getBytesWritten() >= checkAt) {
+                checkAt += CHECK_EVERY_BYTES;
+                if (SpaceLimit.freeBytes(file) < SpaceLimit.LEFT_FREE_BYTES) {
+                    throw new IOException("the disk is nearly full");
+                }
+            }
+        }
+    }
+
+    /** Writes entries in a series of transactions. */
+    private static final class Loader implements ContentsFile.Entries, AutoCloseable {
+        private final Region region;
+        private Transaction transaction;
+        private long bytes;
+
+        Loader(Region region) {
+            this.region = region;
+            this.transaction = region.begin();
+        }
+
+        @Override
+        public void put(Space space, byte[] key, byte[] value) {
+            transaction.put(space, key, value);
+            bytes += Long.BYTES + key.length + value.length;
+            if (bytes >= TRANSACTION_BYTES) {
+                transaction.commit();
+                transaction.close();
+                transaction = region.begin();
+                bytes = 0;
+            }
+        }
+
+        @Override
+        public void close() {
+            transaction.close();
+        }
+    }
+}

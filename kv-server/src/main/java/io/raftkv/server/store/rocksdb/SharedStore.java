@@ -1,0 +1,147 @@
+package io.raftkv.server.store.rocksdb;
+
+import io.raftkv.raft.snapshot.Snapshot;
+import io.raftkv.raft.snapshot.SnapshotFile;
+import io.raftkv.raft.snapshot.SnapshotManifest;
+import io.raftkv.raft.snapshot.SnapshotReceiver;
+import io.raftkv.raft.storage.SnapshotInbox;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.store.OrderedStore;
+import io.raftkv.server.store.ReadView;
+import io.raftkv.server.store.Space;
+import io.raftkv.server.store.Transaction;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** One store of a {@link SharedRocks}, which owns its region. */
+final class SharedStore implements OrderedStore {
+    private final SharedRocks owner;
+    private final long id;
+    private final StoreDirectory directory;
+    private final SnapshotInbox inbox;
+    private final LiveRegion live;
+    private final FullMerge merge = new FullMerge();
+    private volatile @Nullable InFiles measured;
+
+    /**
+     * The part of a region that is in the files.
+     *
+     * @param version changes whenever the files do
+     * @param mark see {@link Backlog#durableMark}
+     */
+    private record InFiles(Region region, long version, long bytes, long mark) {}
+
+    SharedStore(SharedRocks owner, long id, StoreDirectory directory, SnapshotInbox inbox, Region region) {
+        this.owner = owner;
+        this.id = id;
+        this.directory = directory;
+        this.inbox = inbox;
+        this.live = new LiveRegion(region, owner.describe(id));
+    }
+
+    @Override
+    public ReadView view() {
+        return live.view();
+    }
+
+    @Override
+    public Transaction begin() {
+        return live.begin();
+    }
+
+    @Override
+    public void flush() {
+        live.run(Region::flush);
+    }
+
+    @Override
+    public byte @Nullable [] get(Space space, byte[] key) {
+        return live.get(space, key);
+    }
+
+    @Override
+    public byte @Nullable [] getDurable(Space space, byte[] key) {
+        return live.getDurable(space, key);
+    }
+
+    @Override
+    public Snapshot snapshot(long snapshotId, ToLongFunction<ReadView> lastIncludedIndex) {
+        try (var state = view()) {
+            return RocksSnapshot.copy(state, owner.newCheckpoint(), snapshotId, lastIncludedIndex.applyAsLong(state));
+        }
+    }
+
+    @Override
+    public SnapshotReceiver receive(SnapshotManifest manifest) {
+        flush(); // If a crash lost a new store, the next start would delete its inbox.
+        return inbox.receive(manifest);
+    }
+
+    @Override
+    public void install(long lastIncludedIndex, Consumer<ReadView> check) {
+        SnapshotManifest received = StoreDirectory.received(inbox, lastIncludedIndex);
+        if (!received.files().stream().map(SnapshotFile::name).toList().equals(List.of(RegionFile.NAME))) {
+            throw new StorageException(owner.describe(id) + " has received a snapshot in an unknown format, without"
+                    + " the single file " + RegionFile.NAME + ": start the release that sent it, or a later one");
+        }
+        owner.replace(id, live, received.id(), next -> {
+            RegionFile.read(directory.resolve(inbox.pathOf(RegionFile.NAME)), next);
+            try (var view = next.view()) {
+                check.accept(view);
+            }
+        });
+        inbox.discard();
+    }
+
+    @Override
+    public @Nullable FileChannel temporaryFile(long bytes) {
+        return directory.temporaryFile(bytes);
+    }
+
+    /** {@inheritDoc} At least one block, because the files do not show smaller parts. */
+    @Override
+    public long sizeInBytes() {
+        return live.call(region -> {
+            Backlog backlog = Objects.requireNonNull(region.backlog());
+            long version = region.database().sum("rocksdb.current-super-version-number");
+            InFiles files = measured;
+            if (files == null || !files.region().equals(region) || files.version() != version) {
+                // In this order, a flush in between makes the result too small once. Too large could raise an alarm.
+                files = new InFiles(region, version, region.fileBytes(), backlog.durableMark());
+                measured = files;
+            }
+            return Math.max(RocksTuning.BLOCK_BYTES, files.bytes()) + backlog.bytes(files.mark());
+        });
+    }
+
+    /** The same as {@link #sizeInBytes}, because RocksDB estimates obsolete data only for a whole database. */
+    @Override
+    public long liveSizeInBytes() {
+        return sizeInBytes();
+    }
+
+    @Override
+    public boolean reclaim() {
+        return live.call(merge::run);
+    }
+
+    @Override
+    public void stopReclaiming() {
+        merge.stop();
+    }
+
+    boolean isOpen() {
+        return !live.isClosed();
+    }
+
+    /** Does not flush; {@link SharedRocks#close} does that once for all stores. */
+    @Override
+    public void close() {
+        merge.stop();
+        live.close();
+    }
+}
