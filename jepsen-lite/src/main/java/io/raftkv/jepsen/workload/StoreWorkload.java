@@ -37,13 +37,16 @@ final class StoreWorkload implements Workload {
     /** Only multiples of this revision are hashed, so that several members are asked for the same hash. */
     private static final int REVISIONS_PER_HASH = 128;
 
+    /** The questions after a compaction, during which the compacted keys are written again. */
+    private static final int FOLLOW_UPS = 8;
+
     /** The latest revision in an answer. */
     private long latest = 1;
 
     private long compacted = 1;
 
-    /** Whether clients still ask about the revisions around the compacted one, whose keys are being written again. */
-    private boolean isJustCompacted;
+    /** How often clients will still ask about the revisions around the compacted one. */
+    private int followUps;
 
     /** The revisions that no answered write has made, and that nobody has read yet. */
     private final TreeSet<Long> unexplained = new TreeSet<>();
@@ -67,8 +70,12 @@ final class StoreWorkload implements Workload {
         if (own.nextInt(4) == 0 && !unexplained.isEmpty() && unexplained.first() < latest - IN_FLIGHT) {
             return explain(unexplained.first());
         }
-        if (isJustCompacted && own.nextBoolean()) {
-            isJustCompacted = own.nextInt(8) > 0;
+        if (followUps == FOLLOW_UPS) { // at once, because only the newest revision is certainly not compacted further
+            followUps--;
+            return range(requests.range(own).setRevision(compacted));
+        }
+        if (followUps > 0 && own.nextBoolean()) {
+            followUps--;
             return switch (own.nextInt(3)) {
                 case 0 -> range(requests.range(own).setRevision(Math.max(1, compacted - own.nextInt(2))));
                 case 1 -> hash(compacted + 1);
@@ -227,7 +234,7 @@ final class StoreWorkload implements Workload {
             }
         } else if (operation.function().equals("Compact") && asked >= compacted && asked <= latest) {
             compacted = asked;
-            isJustCompacted = true;
+            followUps = FOLLOW_UPS;
         }
     }
 

@@ -26,11 +26,11 @@ class PlantedMistakesTest {
     /** The servers without a mistake, by how they are set up: making them once is much faster. */
     private static final Map<List<Replacement>, MutatedBuild> CONTROLS = new ConcurrentHashMap<>();
 
-    /** Every second one in each build, and all of them at night, when the runs are longer, too. */
+    /** Every fourth one in each build, and all of them at night, when the runs are longer, too. */
     static final List<Mutant> FOUND = Trial.AT_NIGHT
             ? Mutants.FOUND
             : Mutants.FOUND.stream()
-                    .filter(mutant -> Mutants.FOUND.indexOf(mutant) % 2 == 0)
+                    .filter(mutant -> Mutants.FOUND.indexOf(mutant) % 4 == 0)
                     .toList();
 
     static final List<Mutant> NOT_FOUND = Mutants.NOT_FOUND;

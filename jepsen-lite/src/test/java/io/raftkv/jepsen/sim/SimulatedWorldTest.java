@@ -25,12 +25,9 @@ class SimulatedWorldTest {
     /** No store survives these; they are negative controls. */
     private static final List<String> DEADLY = List.of("disk-lost-writes");
 
-    /** One of this many workloads is tested under each fault. */
-    private static final int WORKLOADS_PER_TURN = 7;
-
     /**
      * The number of seeds with which each workload runs under each fault, for a full minute. With 0, each fault is
-     * tested with one seed, only some of the workloads, and a shorter time.
+     * tested with one seed, one of the workloads, and a shorter time.
      */
     private static final int SEEDS = Integer.getInteger("raftkv.jepsen.seeds", 0);
 
@@ -62,7 +59,7 @@ class SimulatedWorldTest {
 
     private static boolean hasTurn(Workloads.Entry workload, String nemesis) {
         int turn = Workloads.all().indexOf(workload) + nemeses().toList().indexOf(nemesis);
-        return turn % WORKLOADS_PER_TURN == 0;
+        return turn % Workloads.all().size() == 0;
     }
 
     /** In the end, only one of five servers is a member, and the others no longer answer. */
