@@ -12,12 +12,14 @@ import java.nio.ByteBuffer;
 /** The part of a snapshot that a {@link MemoryStore} has received so far. */
 final class MemoryReceiver implements SnapshotReceiver {
     private final SnapshotManifest manifest;
+    private final byte[] file;
     private final ByteBuffer content;
     private volatile boolean complete;
 
     MemoryReceiver(SnapshotManifest manifest) {
         this.manifest = manifest;
-        this.content = ByteBuffer.allocate(Math.toIntExact(manifest.totalBytes()));
+        this.file = new byte[Math.toIntExact(manifest.totalBytes())];
+        this.content = ByteBuffer.wrap(file);
     }
 
     SnapshotManifest manifest() {
@@ -32,7 +34,7 @@ final class MemoryReceiver implements SnapshotReceiver {
     MemoryStore.Contents contents() {
         var decoded = new MemoryStore();
         try (var transaction = decoded.begin()) {
-            ContentsFile.read(new ByteArrayInputStream(content.array()), transaction::put);
+            ContentsFile.read(new ByteArrayInputStream(file), transaction::put);
             transaction.commit();
         } catch (IOException e) {
             throw new UncheckedIOException("could not read from an array", e);

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges all files with data of one store, which frees the space of deleted data. RocksDB itself merges files only when there are
- * many of them. Run by one thread; any thread can stop it.
+ * Merges all files with data of one store, which frees the space of deleted data. RocksDB itself merges files only when
+ * there are many of them. Run by one thread; any thread can stop it.
  */
 final class FullMerge {
     private static final Logger LOG = LoggerFactory.getLogger(FullMerge.class);
@@ -19,7 +19,7 @@ final class FullMerge {
     /** The space that always stays free for the log. */
     private static final long LEFT_FREE_BYTES = 8L << 20;
 
-    /** An estimate of the most data of other stores that is in the same files: the newest ones, and those at the ends. */
+    /** About the most data of other stores in the same files: the newest files, and those at both ends. */
     private static final long NEIGHBORS_BYTES = 256L << 20;
 
     private static final long MIB = 1 << 20;

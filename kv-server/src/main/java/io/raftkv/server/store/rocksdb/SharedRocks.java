@@ -54,8 +54,8 @@ public final class SharedRocks implements AutoCloseable {
     }
 
     /**
-     * Opens a directory, and creates it if it does not exist. Deletes unfinished work of earlier runs, except for partly
-     * received snapshots.
+     * Opens a directory, and creates it if it does not exist. Deletes unfinished work of earlier runs, except for
+     * partly received snapshots.
      *
      * @throws StorageException if the directory is locked by another process, damaged, not writable, or in a later
      *     format

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * The locked directory of a store. Knows which of its RocksDB directories is the current one, and how to replace it.
  * The package description lists the contents.
  *
- * <p>Used by the thread that opens the store, and later by the one that installs snapshots.
+ * <p>Used by the thread that opens the store, and later by the one that installs snapshots. The methods that do not
+ * concern the current RocksDB directory are safe for use by any thread.
  */
 final class StoreDirectory implements AutoCloseable {
     /** The directory for received snapshots. */

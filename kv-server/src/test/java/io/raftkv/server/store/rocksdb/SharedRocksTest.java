@@ -31,9 +31,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.rocksdb.PerfLevel;
 
 /** What the stores of one database share, and what they do not. Keys are written in hexadecimal. */
+@Execution(ExecutionMode.CONCURRENT) // the tests mostly wait for the disk
 class SharedRocksTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final String HIGHEST = "ff".repeat(20);

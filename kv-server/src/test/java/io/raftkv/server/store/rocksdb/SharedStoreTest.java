@@ -10,8 +10,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A store in a shared database, between two neighbors that have the same keys as the tests use. */
+@Execution(ExecutionMode.CONCURRENT) // the tests mostly wait for the disk
 class SharedStoreTest extends OrderedStoreContract {
     @TempDir
     Path temporary;
