@@ -20,8 +20,9 @@ final class Connection implements AutoCloseable {
     private static final long LONGEST_PATIENCE_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final Endpoint endpoint;
-    private final Duration dialTimeout;
     private final Duration keepAliveTimeout;
+    private final KvClientConfig config;
+
     /** Null for a connection without TLS. */
     private @Nullable TlsContext tls;
 
@@ -43,7 +44,7 @@ final class Connection implements AutoCloseable {
      */
     Connection(Endpoint endpoint, KvClientConfig config) {
         this.endpoint = endpoint;
-        this.dialTimeout = config.dialTimeout();
+        this.config = config;
         // Clients of a server in a debugger have long timeouts, and must not disconnect while the debugger has stopped
         // the server.
         this.keepAliveTimeout = Collections.max(List.of(KEEP_ALIVE_INTERVAL, config.requestTimeout()));
@@ -52,7 +53,7 @@ final class Connection implements AutoCloseable {
                 .map(TlsContext::read)
                 .orElse(null);
         this.channel = open();
-        this.patienceNanos = 2 * dialTimeout.toNanos();
+        this.patienceNanos = 2 * config.dialTimeout().toNanos();
     }
 
     Endpoint endpoint() {
@@ -115,8 +116,11 @@ final class Connection implements AutoCloseable {
     @SuppressWarnings("deprecation") // the replacement of nameResolverFactory registers the resolver for the whole JVM
     private ManagedChannel open() {
         // Half of the timeout, so that the name's second address can still be tried if the first does not answer.
-        int connectMillis = Math.clamp(dialTimeout.toMillis() / 2, 1, Integer.MAX_VALUE);
+        int connectMillis = Math.clamp(config.dialTimeout().toMillis() / 2, 1, Integer.MAX_VALUE);
         var builder = NettyChannelBuilder.forTarget("endpoint:///").nameResolverFactory(EndpointResolver.of(endpoint));
+        if (!config.keyspace().isEmpty()) {
+            builder.intercept(new KeyspaceCheck(config.keyspace(), config.requestTimeout()));
+        }
         return (tls == null ? builder.usePlaintext() : builder.sslContext(tls.ssl()))
                 .disableServiceConfigLookUp()
                 .maxInboundMessageSize(Integer.MAX_VALUE)

@@ -165,6 +165,11 @@ public final class KvClient implements AutoCloseable {
         return new Auth(this);
     }
 
+    /** Requests that add, move and remove keyspaces. To use one, see {@link KvClientConfig#withKeyspace}. */
+    public Keyspaces keyspaces() {
+        return new Keyspaces(this, false);
+    }
+
     /** Individual requests about leases. */
     public Leases leases() {
         return new Leases(this);

@@ -17,15 +17,17 @@ import org.jspecify.annotations.Nullable;
  * @param credentials the user who makes the requests, if the cluster requires users; null for none
  * @param tls how connections are secured. If empty, only those to {@code https://} endpoints are, with
  *     {@link TlsConfig#DEFAULTS}
+ * @param keyspace the name of the keyspace to use. If empty, the endpoint decides, which usually means the first keyspace
  */
 public record KvClientConfig(
         List<Endpoint> endpoints,
         Duration dialTimeout,
         Duration requestTimeout,
         @Nullable Credentials credentials,
-        Optional<TlsConfig> tls) {
+        Optional<TlsConfig> tls,
+        String keyspace) {
 
-    /** Copies the list, and checks that there is an endpoint and that the timeouts are positive. */
+    /** Copies the list, and checks that there is an endpoint, and that the timeouts and the keyspace are valid. */
     public KvClientConfig {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) {
@@ -35,6 +37,20 @@ public record KvClientConfig(
             throw new IllegalArgumentException(
                     "timeouts must be positive: dialTimeout=" + dialTimeout + " requestTimeout=" + requestTimeout);
         }
+        if (!keyspace.matches("|[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
+            throw new IllegalArgumentException(
+                    "the name of a keyspace has 1 to 63 lower-case letters, digits and inner hyphens");
+        }
+    }
+
+    /** Settings that name no keyspace. */
+    public KvClientConfig(
+            List<Endpoint> endpoints,
+            Duration dialTimeout,
+            Duration requestTimeout,
+            @Nullable Credentials credentials,
+            Optional<TlsConfig> tls) {
+        this(endpoints, dialTimeout, requestTimeout, credentials, tls, "");
     }
 
     /** Settings without a user, and without TLS except for {@code https://} endpoints. */
@@ -58,21 +74,32 @@ public record KvClientConfig(
 
     /** The same settings with another time to connect. */
     public KvClientConfig dialTimeout(Duration dialTimeout) {
-        return new KvClientConfig(endpoints, dialTimeout, requestTimeout, credentials, tls);
+        return new KvClientConfig(endpoints, dialTimeout, requestTimeout, credentials, tls, keyspace);
     }
 
     /** The same settings with another time for a request. */
     public KvClientConfig requestTimeout(Duration requestTimeout) {
-        return new KvClientConfig(endpoints, dialTimeout, requestTimeout, credentials, tls);
+        return new KvClientConfig(endpoints, dialTimeout, requestTimeout, credentials, tls, keyspace);
     }
 
     /** The same settings for this user. The client logs in with the first request, and again whenever it has to. */
     public KvClientConfig credentials(String user, String password) {
-        return new KvClientConfig(endpoints, dialTimeout, requestTimeout, new Credentials(user, password), tls);
+        return new KvClientConfig(
+                endpoints, dialTimeout, requestTimeout, new Credentials(user, password), tls, keyspace);
+    }
+
+    /**
+     * The same settings for this keyspace. No request is sent to a server that does not confirm the name, such as etcd. If
+     * the cluster has no such keyspace, requests are refused with the code {@code NOT_FOUND}.
+     *
+     * @throws IllegalArgumentException if the name is neither empty nor a DNS label in lower case
+     */
+    public KvClientConfig withKeyspace(String name) {
+        return new KvClientConfig(endpoints, dialTimeout, requestTimeout, credentials, tls, name);
     }
 
     /** The same settings with TLS for all connections. */
     public KvClientConfig tls(TlsConfig tls) {
-        return new KvClientConfig(endpoints, dialTimeout, requestTimeout, credentials, Optional.of(tls));
+        return new KvClientConfig(endpoints, dialTimeout, requestTimeout, credentials, Optional.of(tls), keyspace);
     }
 }

@@ -48,7 +48,10 @@ public enum Verdict {
      */
     public static Verdict of(Status failure, Departure departure) {
         if (!departure.isPossible()) {
-            return failure.getCode() == Status.Code.INVALID_ARGUMENT ? REFUSED : NOT_DONE;
+            // NOT_FOUND is the answer to the question about the keyspace, which is asked before the request is sent.
+            return failure.getCode() == Status.Code.INVALID_ARGUMENT || failure.getCode() == Status.Code.NOT_FOUND
+                    ? REFUSED
+                    : NOT_DONE;
         }
         String text = failure.getDescription() == null ? "" : failure.getDescription();
         if (text.contains(REFUSED_STREAM)) {

@@ -62,6 +62,15 @@ public final class Kvctl {
                             + " Default: 127.0.0.1:2379")
     private List<Endpoint> endpoints = List.of();
 
+    @Option(
+            names = "--keyspace",
+            paramLabel = "NAME",
+            scope = ScopeType.INHERIT,
+            defaultValue = "${env:RAFTKV_KEYSPACE:-}",
+            description = "The keyspace to use. Can also be set with the environment variable RAFTKV_KEYSPACE."
+                    + " Default: the first one")
+    private String keyspace = "";
+
     @Mixin
     private TlsArguments tls = new TlsArguments();
 
@@ -180,6 +189,7 @@ public final class Kvctl {
                 .addSubcommand(new MembersCommand(kvctl))
                 .addSubcommand(new MemberCommand(kvctl))
                 .addSubcommand(new MoveLeaderCommand(kvctl))
+                .addSubcommand(new KeyspaceCommand(kvctl))
                 .addSubcommand(SnapshotCommand.of(kvctl))
                 .addSubcommand(new UserCommand(kvctl))
                 .addSubcommand(new RoleCommand(kvctl))
@@ -214,7 +224,16 @@ public final class Kvctl {
     }
 
     private KvClient connectAs(List<Endpoint> others, @Nullable Credentials otherUser) {
-        return connect(others, tls.config(), otherUser == null ? credentials() : otherUser);
+        return connect(others, tls.config(), otherUser == null ? credentials() : otherUser, keyspace);
+    }
+
+    /** Connects without {@code --keyspace}. */
+    KvClient connectToFirstKeyspace() {
+        return connect(endpoints, tls.config(), credentials(), "");
+    }
+
+    Duration timeout() {
+        return timeout;
     }
 
     List<Endpoint> endpoints() {
@@ -267,9 +286,15 @@ public final class Kvctl {
      *
      * @param secured the settings for TLS; if empty, only {@code https://} endpoints use it
      * @param login the user there, or null
+     * @param name the keyspace there, or empty
      */
-    KvClient connect(List<Endpoint> others, Optional<TlsConfig> secured, @Nullable Credentials login) {
+    KvClient connect(List<Endpoint> others, Optional<TlsConfig> secured, @Nullable Credentials login, String name) {
         var config = KvClientConfig.of(others);
+        try {
+            config = config.withKeyspace(name);
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(spec.commandLine(), invalid.getMessage(), invalid);
+        }
         return open(login == null ? config : config.credentials(login.user(), login.password()), secured);
     }
 

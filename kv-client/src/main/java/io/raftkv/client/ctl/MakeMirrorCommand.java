@@ -58,6 +58,12 @@ final class MakeMirrorCommand implements Callable<Integer> {
     private boolean mayBeInsecure;
 
     @Option(
+            names = "--dest-keyspace",
+            paramLabel = "NAME",
+            description = "The keyspace to write to. Default: the first one")
+    private String destinationKeyspace = "";
+
+    @Option(
             names = "--dest-user",
             paramLabel = "NAME[:PASSWORD]",
             description = "As --user, for the other cluster. The user needs the right to read and write the copies.")
@@ -107,7 +113,7 @@ final class MakeMirrorCommand implements Callable<Integer> {
         var from = ByteString.copyFrom(prefix, kvctl.words());
         var to = newPrefix == null ? from : ByteString.copyFrom(newPrefix, kvctl.words());
         try (var source = kvctl.connect();
-                var target = kvctl.connect(destination, destinationTls(), destinationUser())) {
+                var target = kvctl.connect(destination, destinationTls(), destinationUser(), destinationKeyspace)) {
             var mirror = new Mirror(source, target, from, noNewPrefix ? ByteString.EMPTY : to, maxOperations);
             if (mirror.copiesItself()) {
                 throw new ParameterException(

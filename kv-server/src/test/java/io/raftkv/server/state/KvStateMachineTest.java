@@ -248,7 +248,7 @@ class KvStateMachineTest {
                 .isNotInstanceOf(DamagedStoreException.class)
                 .hasMessageContaining("directory store")
                 .hasMessageContaining(
-                        "has format version 7, but this release knows only versions up to 5: start the release");
+                        "has format version 7, but this release knows only versions up to 6: start the release");
     }
 
     @Test

@@ -1,0 +1,97 @@
+package io.raftkv.client;
+
+import io.grpc.MethodDescriptor;
+import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.DrainMachineRequest;
+import io.raftkv.client.proto.raftkv.KeyspacePlan;
+import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
+import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
+import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import java.util.List;
+
+/**
+ * Manages the keyspaces of a cluster. The client must use the first keyspace, and needs the role {@code root} if that
+ * requires users. A machine is named by its member's name or hexadecimal id.
+ *
+ * <p>A change returns as soon as the cluster has recorded it, with sentences that say what will happen and why. {@link
+ * #status()} shows its progress. Safe for use by many threads. The methods block, and throw the same exceptions as those of
+ * {@link KvClient}.
+ */
+public final class Keyspaces {
+    private final KvClient client;
+    private final boolean isDryRun;
+
+    Keyspaces(KvClient client, boolean isDryRun) {
+        this.client = client;
+        this.isDryRun = isDryRun;
+    }
+
+    /** The same requests, which are checked and explained, but change nothing. */
+    public Keyspaces dryRun() {
+        return new Keyspaces(client, true);
+    }
+
+    /**
+     * Adds a keyspace. It serves a moment later.
+     *
+     * @param name a DNS label in lower case
+     * @param replicas from 1 to 7
+     * @param quotaBytes the maximum size of its store; 0 for that of the first keyspace
+     */
+    public List<String> add(String name, int replicas, long quotaBytes) {
+        var request = AddKeyspaceRequest.newBuilder()
+                .setName(name)
+                .setReplicas(replicas)
+                .setQuotaBytes(quotaBytes);
+        return change(KeyspacesGrpc.getAddMethod(), request.setDryRun(isDryRun).build());
+    }
+
+    /** Deletes a keyspace and all its data. */
+    public List<String> remove(String name) {
+        var request = RemoveKeyspaceRequest.newBuilder().setName(name);
+        return change(
+                KeyspacesGrpc.getRemoveMethod(), request.setDryRun(isDryRun).build());
+    }
+
+    /**
+     * Begins to move a replica to another machine.
+     *
+     * @param from the machine that it leaves; if empty, the cluster chooses
+     */
+    public List<String> move(String name, String from, String to) {
+        var request =
+                MoveKeyspaceRequest.newBuilder().setName(name).setFrom(from).setTo(to);
+        return change(KeyspacesGrpc.getMoveMethod(), request.setDryRun(isDryRun).build());
+    }
+
+    /** Begins to move all replicas away from a machine, which then gets no new ones. */
+    public List<String> drain(String machine) {
+        var request = DrainMachineRequest.newBuilder().setMachine(machine);
+        return change(
+                KeyspacesGrpc.getDrainMethod(), request.setDryRun(isDryRun).build());
+    }
+
+    /** Lets a drained machine have replicas again. */
+    public List<String> undrain(String machine) {
+        var request = DrainMachineRequest.newBuilder().setMachine(machine).setUndo(true);
+        return change(
+                KeyspacesGrpc.getDrainMethod(), request.setDryRun(isDryRun).build());
+    }
+
+    /** All keyspaces but the first, and all machines. */
+    public KeyspaceList status() {
+        return status("");
+    }
+
+    /** One keyspace, and all machines. An unknown name is refused. */
+    public KeyspaceList status(String name) {
+        var request = KeyspaceStatusRequest.newBuilder().setName(name).build();
+        return KeyspaceList.of(Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, Kind.READ)));
+    }
+
+    private <Q> List<String> change(MethodDescriptor<Q, KeyspacePlan> method, Q request) {
+        return List.copyOf(Blocking.join(client.send(method, request, isDryRun ? Kind.READ : Kind.WRITE))
+                .getStepsList());
+    }
+}

@@ -1,0 +1,191 @@
+package io.raftkv.client.ctl;
+
+import io.raftkv.client.KeyspaceList;
+import io.raftkv.client.Keyspaces;
+import io.raftkv.client.KvClient;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code kvctl keyspace ...}. */
+@Command(name = "keyspace", description = "Adds, moves and removes keyspaces. These commands ignore --keyspace.")
+final class KeyspaceCommand implements Runnable {
+    private static final String NAME = "The name of the keyspace.";
+    private static final String MACHINE = "The name or hexadecimal id of a member.";
+    private static final String NO_WAIT = "Return at once. The cluster finishes the work by itself.";
+
+    private final Kvctl kvctl;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** The option of all commands that change something. */
+    static final class DryRun {
+        @Option(names = "--dry-run", description = "Only show what would be done, and why.")
+        private boolean isOn;
+    }
+
+    /** Reads the quota. */
+    static final class Size implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            long bytes = HumanBytes.parse(text);
+            if (bytes <= 0) {
+                throw new TypeConversionException("\"" + text + "\" is not a positive size such as 500MB or 2GiB");
+            }
+            return bytes;
+        }
+    }
+
+    KeyspaceCommand(Kvctl kvctl) {
+        this.kvctl = kvctl;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
+    }
+
+    @Command(description = "Adds a keyspace, and returns when it serves.")
+    int add(
+            @Parameters(paramLabel = "NAME", description = "Up to 63 lower-case letters, digits and hyphens.")
+                    String name,
+            @Option(
+                            names = "--replicas",
+                            paramLabel = "N",
+                            defaultValue = "3",
+                            description = "The number of machines that have its data, from 1 to 7. Default: 3")
+                    int replicas,
+            @Option(
+                            names = "--quota",
+                            paramLabel = "SIZE",
+                            converter = Size.class,
+                            description =
+                                    "The maximum size of its store, such as 2GiB. Default: that of the first keyspace")
+                    @Nullable
+                    Long quota,
+            @Mixin DryRun dryRun)
+            throws InterruptedException {
+        if (replicas < 1) {
+            throw usage("add", "--replicas must be at least 1");
+        }
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            if (change(client, dryRun, all -> all.add(name, replicas, Objects.requireNonNullElse(quota, 0L)))) {
+                output().done(progress(client).untilServing(name, kvctl.timeout()));
+            }
+        }
+        return 0;
+    }
+
+    @Command(description = "Lists the keyspaces, except the first one.")
+    int list() {
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            new KeyspaceOutput(kvctl, Style.SIMPLE).list(client.keyspaces().status());
+        }
+        return 0;
+    }
+
+    @Command(description = "Shows the replicas and leaders of keyspaces, the machines, and what is under way.")
+    int status(
+            @Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "", description = "Default: all")
+                    String name) {
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            KeyspaceList status = client.keyspaces().status(name);
+            new KeyspaceOutput(kvctl, Style.TABLE).status(status);
+        }
+        return 0;
+    }
+
+    @Command(description = "Deletes a keyspace and all its data.")
+    int remove(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Option(names = "--confirm", paramLabel = "NAME", description = "The name once more.") @Nullable
+                    String confirmed,
+            @Mixin DryRun dryRun) {
+        if (!dryRun.isOn && !name.equals(confirmed)) {
+            throw usage("remove", "this deletes all data of " + name + "; if you are sure, add --confirm " + name);
+        }
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            if (change(client, dryRun, all -> all.remove(name))) {
+                output().done("Keyspace " + name + " removed");
+            }
+        }
+        return 0;
+    }
+
+    @Command(description = "Moves a replica to another machine while the keyspace serves, and shows the progress.")
+    int move(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Option(names = "--to", paramLabel = "MACHINE", required = true, description = MACHINE) String to,
+            @Option(
+                            names = "--from",
+                            paramLabel = "MACHINE",
+                            defaultValue = "",
+                            description = "The machine to leave. Default: the cluster chooses")
+                    String from,
+            @Option(names = "--no-wait", description = NO_WAIT) boolean noWait,
+            @Mixin DryRun dryRun)
+            throws InterruptedException {
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            if (change(client, dryRun, all -> all.move(name, from, to)) && !noWait) {
+                output().done(progress(client).untilMoved(name, to));
+            }
+        }
+        return 0;
+    }
+
+    @Command(description = "Moves all replicas away from a machine, and shows the progress. It then gets no new ones.")
+    int drain(
+            @Parameters(paramLabel = "MACHINE", description = MACHINE) String machine,
+            @Option(names = "--no-wait", description = NO_WAIT) boolean noWait,
+            @Mixin DryRun dryRun)
+            throws InterruptedException {
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            if (change(client, dryRun, all -> all.drain(machine)) && !noWait) {
+                output().done(progress(client).untilDrained(machine));
+            }
+        }
+        return 0;
+    }
+
+    @Command(description = "Lets a drained machine have replicas again.")
+    int undrain(@Parameters(paramLabel = "MACHINE", description = MACHINE) String machine, @Mixin DryRun dryRun) {
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            change(client, dryRun, all -> all.undrain(machine));
+        }
+        return 0;
+    }
+
+    /** Prints what the request leads to, and returns whether it was really made. */
+    private boolean change(KvClient client, DryRun dryRun, Function<Keyspaces, List<String>> request) {
+        output().steps(request.apply(dryRun.isOn ? client.keyspaces().dryRun() : client.keyspaces()));
+        if (dryRun.isOn) {
+            output().done("This was a dry run; nothing has changed");
+        }
+        return !dryRun.isOn;
+    }
+
+    private KeyspaceOutput output() {
+        return new KeyspaceOutput(kvctl, Style.SIMPLE);
+    }
+
+    private KeyspaceProgress progress(KvClient client) {
+        PrintWriter errors = spec.commandLine().getErr();
+        return new KeyspaceProgress(client.keyspaces(), note -> errors.println(Escapes.of(note)));
+    }
+
+    private ParameterException usage(String subcommand, String message) {
+        return new ParameterException(spec.subcommands().getOrDefault(subcommand, spec.commandLine()), message);
+    }
+}

@@ -1,0 +1,138 @@
+package io.raftkv.client.ctl;
+
+import io.raftkv.client.KeyspaceList;
+import io.raftkv.client.KeyspaceList.Keyspace;
+import io.raftkv.client.KeyspaceList.Machine;
+import io.raftkv.client.KeyspaceList.Replica;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Prints the results of {@code kvctl keyspace}, in the requested format or else in {@code usual}. */
+record KeyspaceOutput(Kvctl kvctl, Style usual) {
+    private static final List<String> KEYSPACE = List.of("Keyspace", "Condition", "Leader", "Replicas", "Quota");
+    private static final List<String> MACHINE =
+            List.of("Machine", "Health", "Domain", "Drained", "Room", "Replicas", "Leaders");
+
+    /** What a change leads to. */
+    void steps(List<String> steps) {
+        switch (style()) {
+            case JSON -> kvctl.println(Json.of(json -> json.strings("steps", steps)));
+            case FIELDS -> steps.forEach(step -> field("Step", step));
+            case SIMPLE, TABLE -> steps.forEach(step -> kvctl.println(Escapes.of(step)));
+        }
+    }
+
+    /** A closing sentence. Programs have the exit code instead. */
+    void done(String sentence) {
+        if (style() == Style.SIMPLE || style() == Style.TABLE) {
+            kvctl.println(Escapes.of(sentence));
+        }
+    }
+
+    void list(KeyspaceList all) {
+        if (style() == Style.JSON) {
+            kvctl.println(Json.of(json -> json.objects("keyspaces", all.keyspaces(), KeyspaceOutput::write)));
+        } else {
+            print(KEYSPACE, all.keyspaces().stream().map(KeyspaceOutput::row).toList());
+        }
+    }
+
+    void status(KeyspaceList all) {
+        if (style() == Style.JSON) {
+            kvctl.println(Json.of(json -> json.objects("keyspaces", all.keyspaces(), KeyspaceOutput::write)
+                    .objects("machines", all.machines(), KeyspaceOutput::write)));
+            return;
+        }
+        list(all);
+        print(MACHINE, all.machines().stream().map(KeyspaceOutput::row).toList());
+        steps(all.keyspaces().stream()
+                .flatMap(keyspace -> keyspace.notes().stream().map(note -> keyspace.name() + ": " + note))
+                .toList());
+    }
+
+    private void print(List<String> headings, List<List<String>> rows) {
+        if (style() == Style.FIELDS) {
+            for (List<String> row : rows) {
+                for (int column = 0; column < row.size(); column++) {
+                    field(headings.get(column), row.get(column));
+                }
+                kvctl.println("");
+            }
+            return;
+        }
+        var printable =
+                rows.stream().map(row -> row.stream().map(Escapes::of).toList()).toList();
+        if (style() == Style.TABLE) {
+            var upperCase = headings.stream()
+                    .map(heading -> heading.toUpperCase(Locale.ROOT))
+                    .toList();
+            kvctl.println(new Table(upperCase, printable).toString().stripTrailing());
+        } else {
+            printable.forEach(row -> kvctl.println(String.join(", ", row)));
+        }
+    }
+
+    private void field(String name, String value) {
+        kvctl.println(Json.quote(name) + " : " + Json.quote(value));
+    }
+
+    private static List<String> row(Keyspace keyspace) {
+        return List.of(
+                keyspace.name(),
+                conditionOf(keyspace),
+                keyspace.leader(),
+                keyspace.replicas().stream()
+                        .sorted(Comparator.comparing(Replica::machine))
+                        .map(each -> each.machine() + (each.state().equals("voter") ? "" : "(" + each.state() + ")"))
+                        .collect(Collectors.joining(" ")),
+                keyspace.quotaBytes() == 0 ? "default" : HumanBytes.of(keyspace.quotaBytes()));
+    }
+
+    private static List<String> row(Machine machine) {
+        return List.of(
+                machine.name(),
+                machine.health(),
+                machine.failureDomain(),
+                Boolean.toString(machine.draining()),
+                machine.roomBytes() == 0 ? "" : HumanBytes.of(machine.roomBytes()),
+                Integer.toString(machine.replicas()),
+                Integer.toString(machine.leaders()));
+    }
+
+    private static void write(Json json, Keyspace keyspace) {
+        json.string("name", keyspace.name())
+                .string("condition", conditionOf(keyspace))
+                .number("wanted_replicas", keyspace.wantedReplicas())
+                .number("quota_bytes", keyspace.quotaBytes())
+                .string("leader", keyspace.leader())
+                .objects(
+                        "replicas",
+                        keyspace.replicas(),
+                        (each, replica) -> each.hex("id", replica.id())
+                                .string("machine", replica.machine())
+                                .string("state", replica.state()))
+                .strings("notes", keyspace.notes());
+    }
+
+    private static void write(Json json, Machine machine) {
+        json.hex("id", machine.id())
+                .string("name", machine.name())
+                .string("health", machine.health())
+                .string("failure_domain", machine.failureDomain())
+                .flag("draining", machine.draining())
+                .number("room_bytes", machine.roomBytes())
+                .number("replicas", machine.replicas())
+                .number("leaders", machine.leaders());
+    }
+
+    private static String conditionOf(Keyspace keyspace) {
+        return keyspace.condition().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private Style style() {
+        return Objects.requireNonNullElse(kvctl.style(), usual);
+    }
+}
