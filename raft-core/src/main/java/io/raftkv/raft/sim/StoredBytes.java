@@ -105,10 +105,11 @@ final class StoredBytes {
 
     /**
      * Chooses a byte whose damage a reader can detect. If the last force did not write the whole file, the byte is
-     * older than that force. The byte is not zero, unless all candidates are.
+     * older than that force. Otherwise it is in the first large sector, because the rest may be the last batch of a log,
+     * for which no later one vouches. The byte is not zero, unless all candidates are.
      */
     int drawByteThatMatters(RandomGenerator random) {
-        int end = lastForcedFrom == 0 ? size : Math.min(size, lastForcedFrom);
+        int end = Math.min(size, lastForcedFrom == 0 ? LARGE_SECTOR_BYTES : lastForcedFrom);
         int drawn = random.nextInt(end);
         for (int i = 0; i < end; i++) {
             int candidate = (drawn + i) % end;

@@ -103,6 +103,15 @@ class SimulatedDiskTest {
         }
     }
 
+    /** Recovery writes such a segment: a header, and in the next sector a batch whose damage looks like a torn write. */
+    @Test
+    void fileOfASingleForceIsDamagedOnlyInItsFirstSector() throws IOException {
+        durableFile("a", "x".repeat(8192));
+        for (int round = 0; round < 100; round++) {
+            assertThat(disk.corrupt("a")).isLessThan(4096);
+        }
+    }
+
     @Test
     void nameThatWasNotForcedIsGoneAfterAPowerLoss() throws IOException {
         try (DiskFile file = disk.create("a")) {
