@@ -44,7 +44,14 @@ final class Summary {
             "perm",
             "permType",
             "leader",
-            "create_request");
+            "create_request",
+            "replicas",
+            "quota_bytes",
+            "from",
+            "to",
+            "machine",
+            "undo",
+            "dry_run");
 
     /** Printed in hexadecimal, as kvctl and etcdctl print them. */
     private static final Set<String> IDS = Set.of("ID", "lease", "memberID", "targetID");

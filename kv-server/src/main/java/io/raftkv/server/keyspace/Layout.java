@@ -22,6 +22,7 @@ final class Layout {
     private final SortedMap<Long, String> names;
     private final Map<Long, Integer> replicas = new HashMap<>();
     private final Map<Long, Integer> leaders = new HashMap<>();
+    private final long copies;
 
     /** Takes the names of all members, by id. */
     Layout(Catalog catalog, SortedMap<Long, String> names) {
@@ -34,6 +35,11 @@ final class Layout {
                 leaders.merge(leader.machine(), 1, Integer::sum);
             }
         }
+        this.copies = catalog.keyspaces().stream()
+                .filter(keyspace -> keyspace.isMoving() && hasMajority(keyspace))
+                .flatMap(keyspace -> keyspace.staying().stream().filter(replica -> !keyspace.votes(replica)))
+                .filter(this::works)
+                .count();
     }
 
     Layout after(CatalogChange change) {
@@ -89,10 +95,9 @@ final class Layout {
                 > keyspace.replicas().stream().filter(keyspace::votes).count();
     }
 
-    /** Whether a replica of this keyspace is being copied to a machine. */
-    boolean isCopying(Keyspace keyspace) {
-        return keyspace.staying().stream().anyMatch(replica -> !keyspace.votes(replica) && works(replica))
-                && hasMajority(keyspace);
+    /** How many replicas are being copied to their machines. */
+    long copies() {
+        return copies;
     }
 
     /** The machines that can take a new replica, and do not fail together with any of {@code others}. */

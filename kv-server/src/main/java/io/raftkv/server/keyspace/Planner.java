@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Planner {
 
-    /** How many keyspaces may copy a replica at a time. Moves that repair nothing can use only half of that. */
+    /** How many replicas may be copied at a time. Moves that repair nothing can use only half of that. */
     static final int COPIES_AT_ONCE = 4;
 
     private static final String NO_PLACE =
@@ -32,14 +32,11 @@ final class Planner {
     private final List<CatalogChange> steps = new ArrayList<>();
     private final List<Plan.Note> notes = new ArrayList<>();
     private Layout layout;
-    private long copies;
 
     private Planner(Layout layout, LongPredicate isCalm, int copiesAtOnce) {
         this.layout = layout;
         this.isCalm = isCalm;
         this.copiesAtOnce = copiesAtOnce;
-        this.copies =
-                layout.catalog().keyspaces().stream().filter(layout::isCopying).count();
     }
 
     /**
@@ -174,10 +171,9 @@ final class Planner {
                     "remove the replica on " + nameOf(old) + ", because " + reason);
         } else if (target == null) {
             explain(keyspace, "should " + what + ", because " + reason + ", but " + NO_PLACE);
-        } else if (copies >= maxCopies) {
+        } else if (layout.copies() >= maxCopies) {
             explain(keyspace, "will " + what + " after the moves of other keyspaces, because " + reason);
         } else {
-            copies++;
             take(
                     keyspace,
                     Changes.move(keyspace.group(), server, target.id(), reason),
@@ -211,7 +207,7 @@ final class Planner {
 
     /** Leaves a keyspace alone if an operator has placed one of its replicas. */
     private void balanceReplicas(Keyspace keyspace) {
-        if (copies >= copiesAtOnce / 2
+        if (layout.copies() >= copiesAtOnce / 2
                 || !isSettled(keyspace)
                 || keyspace.replicas().stream().anyMatch(Assignment::byHand)) {
             return;
@@ -229,7 +225,6 @@ final class Planner {
                 long to = target.get().id();
                 String reason = nameOf(replica) + " has " + load + " replicas and " + layout.nameOf(to) + " has "
                         + layout.replicasOn(to);
-                copies++;
                 take(
                         keyspace,
                         Changes.move(keyspace.group(), replica.server(), to, reason),

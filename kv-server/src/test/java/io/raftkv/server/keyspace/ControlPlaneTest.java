@@ -1,0 +1,381 @@
+package io.raftkv.server.keyspace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.DrainMachineRequest;
+import io.raftkv.client.proto.raftkv.KeyspaceStatus.Condition;
+import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
+import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.server.catalog.Assignment;
+import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.mvcc.RequestChecker;
+import io.raftkv.server.proto.MemberAttributes;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The control plane of simulated machines. */
+class ControlPlaneTest {
+
+    private static final int SEEDS = Integer.getInteger("raftkv.keyspaces.seeds", 2);
+
+    private static MoveKeyspaceRequest move(String name, long from, long to) {
+        return MoveKeyspaceRequest.newBuilder()
+                .setName(name)
+                .setFrom(from == 0 ? "" : "" + from)
+                .setTo("" + to)
+                .build();
+    }
+
+    private static DrainMachineRequest.Builder drain(long machine) {
+        return DrainMachineRequest.newBuilder().setMachine("" + machine);
+    }
+
+    @Test
+    void clusterWithoutKeyspacesRecordsNothingAndRunsNoLoop() {
+        var machines = new Machines(1, 3);
+        machines.admin(admin -> admin.status(KeyspaceStatusRequest.getDefaultInstance()));
+        var plan = machines.admin(admin -> admin.add(
+                AddKeyspaceRequest.newBuilder().setName("a").setDryRun(true).build()));
+        machines.turns = 0;
+
+        machines.runFor(10);
+
+        assertThat(plan.getSteps(1)).startsWith("a: place it on 1, 2, 3");
+        assertThat(machines.catalog().isUsed()).isFalse();
+        assertThat(machines.turns).isZero();
+    }
+
+    @Test
+    void newKeyspaceServesWithoutWaitingForAnElectionTimeout() {
+        var machines = new Machines(1, 4);
+        for (int replicas : List.of(3, 1, 2, 4, 3)) {
+            long start = machines.simulation.now();
+            String name = "at-" + start;
+
+            machines.add(name, replicas);
+
+            assertThat(machines.write(name)).isEqualTo(1);
+            assertThat(Duration.ofNanos(machines.simulation.now() - start)).isLessThan(Duration.ofMillis(400));
+        }
+    }
+
+    @Test
+    void idleMachineLooksOnceASecondWithEachLoopHoweverManyKeyspacesItHas() {
+        var machines = new Machines(1, 3);
+        List.of("a", "b", "c", "d").forEach(name -> machines.add(name, 3));
+        machines.runFor(5);
+        long entries = machines.cluster.node(1).status().lastLogIndex();
+        machines.turns = 0;
+
+        machines.runFor(10);
+
+        assertThat(machines.turns).isLessThanOrEqualTo(3 * 2 * 10);
+        assertThat(machines.cluster.node(1).status().lastLogIndex()).isEqualTo(entries);
+    }
+
+    @Test
+    void keyspaceIsRefusedUntilAllMembersSupportIt() {
+        var machines = new Machines(1, 3);
+        var store = new ReplicatedStore(
+                machines.cluster.node(1), machines.site(1).store, new RequestChecker(128), 4_096, Runnable::run);
+        machines.await(store.remember(MemberAttributes.newBuilder()
+                .setId(2)
+                .setLevel(CommonLevel.AUTH)
+                .build()));
+
+        assertThatThrownBy(() -> machines.add("a", 3)).hasMessageContaining("does not support keyspaces");
+        assertThat(machines.catalog().isUsed()).isFalse();
+    }
+
+    @Test
+    void movedLeaderKeepsTheDataAndItsOldDirectoryIsDeleted() {
+        for (int replicas : List.of(1, 3)) {
+            var machines = new Machines(1, 4);
+            machines.add("a", replicas);
+            machines.write("a");
+            long from = machines.leaderOf("a");
+            long to = machines.machineWithout("a");
+
+            machines.admin(admin -> admin.move(move("a", from, to)));
+            machines.until(
+                    () -> machines.isWhole("a") && machines.site(from).list().isEmpty());
+
+            assertThat(machines.machinesOf("a")).contains(to).doesNotContain(from);
+            assertThat(machines.write("a")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void moveToAMachineThatDiesIsGivenUpAndTheOldReplicaStays() {
+        var machines = new Machines(1, 4);
+        machines.add("a", 3);
+        var before = machines.machinesOf("a");
+        long to = machines.machineWithout("a");
+        machines.site(to).failsToStart = true;
+
+        machines.admin(admin -> admin.move(move("a", 0, to)));
+        machines.cluster.crash(to);
+        machines.until(() -> machines.isWhole("a"));
+
+        assertThat(machines.machinesOf("a")).isEqualTo(before);
+    }
+
+    @Test
+    void drainedMachineIsEmptiedAndFilledAgainWhenItIsUndrained() {
+        var machines = new Machines(1, 4);
+        var names = List.of("a", "b", "c", "d");
+        names.forEach(name -> machines.add(name, 3));
+        names.forEach(machines::write);
+
+        var plan = machines.admin(admin -> admin.drain(drain(2).build()));
+        machines.until(() -> machines.site(2).list().isEmpty() && names.stream().allMatch(machines::isWhole));
+        machines.admin(admin -> admin.drain(drain(2).setUndo(true).build()));
+        machines.until(
+                () -> machines.site(2).list().size() == 3 && names.stream().allMatch(machines::isWhole));
+
+        assertThat(plan.getStepsList())
+                .filteredOn(step -> step.endsWith("because 2 is drained"))
+                .hasSize(3);
+        assertThat(names).allMatch(name -> machines.write(name) == 2);
+    }
+
+    @Test
+    void leadersReturnToAMachineThatWasRestarted() {
+        var machines = new Machines(1, 3);
+        var names = List.of("a", "b", "c");
+        names.forEach(name -> machines.add(name, 3));
+        machines.cluster.crash(2);
+        machines.until(() -> names.stream().noneMatch(name -> machines.leaderOf(name) == 2));
+
+        machines.restart(2);
+
+        machines.until(() -> names.stream().map(machines::leaderOf).distinct().count() == 3);
+    }
+
+    @Test
+    void silentMachineIsReplacedInTimeAndDeletesItsReplicaWhenItReturns() {
+        var machines = new Machines(1, 4);
+        machines.add("a", 3);
+        machines.write("a");
+        long dead = machines.leaderOf("a");
+
+        machines.cluster.crash(dead);
+        machines.simulation.runFor(Machines.REPLACE_AFTER.minusSeconds(1));
+        assertThat(machines.status("a").getCondition()).isEqualTo(Condition.DEGRADED);
+        assertThat(machines.keyspace("a").isMoving()).isFalse();
+        machines.until(() -> machines.isWhole("a"));
+        machines.restart(dead);
+
+        assertThat(machines.site(dead).list()).hasSize(1);
+        machines.until(() -> machines.site(dead).list().isEmpty());
+        assertThat(machines.write("a")).isEqualTo(2);
+    }
+
+    @Test
+    void removedMachineIsReplacedAtOnce() {
+        var machines = new Machines(1, 4);
+        machines.add("a", 3);
+        long removed = machines.machinesOf("a").stream()
+                .filter(id -> !machines.cluster.leaders().contains(id))
+                .findFirst()
+                .orElseThrow();
+        long start = machines.simulation.now();
+
+        machines.await(machines.cluster
+                .node(machines.machineWithout("a"))
+                .changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(removed))));
+        machines.cluster.crash(removed);
+        machines.until(() -> machines.isWhole("a"));
+
+        assertThat(Duration.ofNanos(machines.simulation.now() - start)).isLessThan(Machines.REPLACE_AFTER);
+        assertThat(machines.catalog().machines()).noneMatch(machine -> machine.id() == removed);
+    }
+
+    @Test
+    void replicaThatHasLostItsDirectoryIsNotCreatedAgainEvenIfAnOldCatalogCallsItPlanned() {
+        var machines = new Machines(1, 3);
+        var site = machines.site(2);
+        site.flushes = false;
+        site.store.onCatalogChange(() -> site.store.catalog().keyspaces().stream()
+                .map(keyspace -> keyspace.replicaOn(2))
+                .filter(replica -> replica != null && replica.stage() == Assignment.Stage.PLANNED)
+                .forEach(planned -> site.memory.flush()));
+        machines.add("a", 3);
+        machines.write("a");
+        machines.until(() -> machines.isWhole("a"));
+        long lost = machines.keyspace("a").replicaOn(2).server();
+
+        machines.cluster.crash(2);
+        site.loseDirectories();
+        machines.cluster.network().unplug(2);
+        machines.restart(2);
+        machines.runFor(3);
+        assertThat(site.store.catalog().named("a").replicaOn(2).stage()).isEqualTo(Assignment.Stage.PLANNED);
+        assertThat(site.list()).isEmpty();
+        machines.cluster.network().plugIn(2);
+        machines.until(() -> machines.isWhole("a"));
+
+        assertThat(machines.keyspace("a").replicaOn(2).server()).isGreaterThan(lost);
+        assertThat(machines.write("a")).isEqualTo(2);
+    }
+
+    @Test
+    void replicaThatIsNewerThanAnOldCatalogIsNotDeleted() {
+        var machines = new Machines(1, 3);
+        machines.add("a", 3);
+        machines.runFor(2);
+        machines.site(2).flushes = false;
+        machines.add("b", 3);
+        machines.until(() -> machines.isWhole("b"));
+
+        machines.cluster.crash(2);
+        machines.cluster.network().unplug(2);
+        machines.restart(2);
+        machines.runFor(3);
+
+        assertThat(machines.site(2).store.catalog().named("b")).isNull();
+        assertThat(machines.site(2).list()).hasSize(2);
+    }
+
+    @Test
+    void keyspaceStartsAfterACrashWithoutAMajorityOfTheFirstKeyspace() {
+        var machines = new Machines(1, 3);
+        machines.add("a", 1);
+        machines.write("a");
+        long home = machines.leaderOf("a");
+        machines.runFor(2);
+
+        machines.cluster.ids().forEach(machines.cluster::crash);
+        machines.restart(home);
+        machines.runFor(1);
+
+        assertThat(machines.site(home).nodes).hasSize(1);
+        var node = machines.site(home).nodes.values().iterator().next();
+        assertThat(machines.await(node.propose(ByteBuffer.allocate(1)))).isEqualTo(2);
+    }
+
+    @Test
+    void keyspaceThatHasLostItsMajorityIsReportedAndNeverCreatedAgain() {
+        var machines = new Machines(1, 3);
+        machines.add("a", 1);
+        long home = machines.leaderOf("a");
+
+        machines.cluster.crash(home);
+        machines.site(home).loseDirectories();
+        machines.restart(home);
+        machines.runFor(30);
+
+        assertThat(machines.status("a").getCondition()).isEqualTo(Condition.NO_MAJORITY);
+        assertThat(machines.status("a").getNotes(0)).endsWith("is lost, because its data is missing");
+        assertThat(machines.cluster.ids())
+                .allMatch(id -> machines.site(id).list().isEmpty());
+    }
+
+    @Test
+    void replicaThatFailsToStartIsReplacedWithoutHasteUntilItWorks() {
+        var machines = new Machines(1, 3);
+        machines.site(3).failsToStart = true;
+        machines.add("a", 3);
+        machines.runFor(25);
+        assertThat(machines.write("a")).isEqualTo(1);
+        assertThat(machines.site(3).creations).isBetween(2, 3);
+
+        machines.site(3).failsToStart = false;
+
+        machines.until(() -> machines.isWhole("a"));
+    }
+
+    @Test
+    void keyspaceWhoseReplicasAllFailToStartForAWhileKeepsItsData() {
+        var machines = new Machines(1, 3);
+        machines.add("a", 3);
+        machines.write("a");
+        machines.until(() -> machines.isWhole("a"));
+        for (long id : machines.cluster.ids()) {
+            machines.cluster.crash(id);
+            machines.site(id).failsToStart = true;
+        }
+        machines.cluster.ids().forEach(machines::restart);
+        machines.until(() -> machines.keyspace("a") != null
+                && machines.keyspace("a").replicas().stream()
+                                .filter(Assignment::isLost)
+                                .count()
+                        == 3);
+
+        machines.cluster.ids().forEach(id -> machines.site(id).failsToStart = false);
+        machines.until(() -> machines.isWhole("a"));
+
+        assertThat(machines.write("a")).isEqualTo(2);
+    }
+
+    @Test
+    void keyspaceWithTheNameOfARemovedOneIsEmpty() {
+        var machines = new Machines(1, 3);
+        machines.add("a", 3);
+        machines.write("a");
+        machines.until(() -> machines.isWhole("a"));
+        machines.cluster.crash(3);
+        machines.runFor(8);
+
+        machines.admin(admin ->
+                admin.remove(RemoveKeyspaceRequest.newBuilder().setName("a").build()));
+        machines.add("a", 3);
+        machines.restart(3);
+        machines.until(() -> machines.isWhole("a"));
+
+        assertThat(machines.write("a")).isEqualTo(1);
+        assertThat(machines.cluster.ids())
+                .allMatch(id -> machines.site(id).list().size() == 1);
+    }
+
+    @Test
+    void movesAndDrainsThatCrashesInterruptEndWithWholeKeyspacesAndNoLeftovers() {
+        LongStream.rangeClosed(1, SEEDS).forEach(ControlPlaneTest::interruptMoves);
+    }
+
+    private static void interruptMoves(long seed) {
+        var machines = new Machines(seed, 5);
+        var random = machines.simulation.random("operator");
+        var names = List.of("a", "b", "c");
+        names.forEach(name -> machines.add(name, name.equals("a") ? 1 : 3));
+        names.forEach(machines::write);
+        for (int step = 0; step < 40; step++) {
+            long id = 1 + random.nextInt(5);
+            switch (random.nextInt(6)) {
+                case 0, 1 -> machines.ask(admin -> admin.move(move(names.get(random.nextInt(3)), 0, id)));
+                case 2 ->
+                    machines.ask(admin ->
+                            admin.drain(drain(id).setUndo(random.nextBoolean()).build()));
+                case 3 -> {
+                    machines.cluster.ids().forEach(machines::restart);
+                    machines.cluster.crash(id);
+                }
+                case 4 -> machines.cluster.network().unplug(id);
+                default -> machines.cluster.ids().forEach(machines.cluster.network()::plugIn);
+            }
+            machines.simulation.runFor(Duration.ofMillis(1L << random.nextInt(13)));
+        }
+        machines.cluster.ids().forEach(machines.cluster.network()::plugIn);
+        machines.cluster.ids().forEach(machines::restart);
+        machines.runFor(10);
+        machines.cluster
+                .ids()
+                .forEach(id -> machines.admin(
+                        admin -> admin.drain(drain(id).setUndo(true).build())));
+
+        machines.until(() -> names.stream().allMatch(machines::isWhole)
+                && machines.cluster.ids().stream()
+                                .mapToInt(id -> machines.site(id).list().size())
+                                .sum()
+                        == 7);
+        assertThat(names).as("seed " + seed).allMatch(name -> machines.write(name) == 2);
+    }
+}
