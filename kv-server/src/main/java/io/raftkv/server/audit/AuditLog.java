@@ -45,6 +45,7 @@ public final class AuditLog implements AutoCloseable {
             "Leader",
             "Observe",
             "Open",
+            "Which",
             "Check",
             "ServerReflectionInfo");
 
