@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Addresses the calls of one channel to a keyspace, and keeps them from reaching any other.
  *
- * <p>etcd and earlier releases ignore the header with the name, and would execute a write on the wrong data. So no call is
- * sent on a connection before its server has said which keyspace it serves. A channel reconnects without telling anyone,
- * perhaps to another server. Call credentials are the one place where gRPC shows the connection that a call is about to
- * use, and lets the call wait.
+ * <p>etcd and earlier releases ignore the header with the name, and would execute a write on the wrong data. So no call
+ * is sent on a connection before its server has said which keyspace it serves. A channel reconnects without telling
+ * anyone, perhaps to another server. Call credentials are the one place where gRPC shows the connection that a call is
+ * about to use, and lets the call wait.
  */
 final class KeyspaceCheck implements ClientInterceptor {
     static final Metadata.Key<String> HEADER = Metadata.Key.of("raftkv-keyspace", Metadata.ASCII_STRING_MARSHALLER);
@@ -162,7 +162,10 @@ final class KeyspaceCheck implements ClientInterceptor {
         }
     }
 
-    /** Drops a response that does not repeat the name. A proxy may pass the calls of one connection to different servers. */
+    /**
+     * Drops a response that does not repeat the name. A proxy may pass the calls of one connection to different
+     * servers.
+     */
     private final class Echo<A> extends SimpleForwardingClientCallListener<A> {
         private final ClientCall<?, A> call;
         private boolean isForeign;

@@ -15,8 +15,8 @@ import java.util.List;
  * requires users. A machine is named by its member's name or hexadecimal id.
  *
  * <p>A change returns as soon as the cluster has recorded it, with sentences that say what will happen and why. {@link
- * #status()} shows its progress. Safe for use by many threads. The methods block, and throw the same exceptions as those of
- * {@link KvClient}.
+ * #status()} shows its progress. Safe for use by many threads. The methods block, and throw the same exceptions as
+ * those of {@link KvClient}.
  */
 public final class Keyspaces {
     private final KvClient client;

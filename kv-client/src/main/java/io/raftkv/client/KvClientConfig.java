@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param credentials the user who makes the requests, if the cluster requires users; null for none
  * @param tls how connections are secured. If empty, only those to {@code https://} endpoints are, with
  *     {@link TlsConfig#DEFAULTS}
- * @param keyspace the name of the keyspace to use. If empty, the endpoint decides, which usually means the first keyspace
+ * @param keyspace the name of the keyspace to use. If empty, the endpoint decides, which usually means the first
+ *     keyspace
  */
 public record KvClientConfig(
         List<Endpoint> endpoints,
@@ -89,8 +90,8 @@ public record KvClientConfig(
     }
 
     /**
-     * The same settings for this keyspace. No request is sent to a server that does not confirm the name, such as etcd. If
-     * the cluster has no such keyspace, requests are refused with the code {@code NOT_FOUND}.
+     * The same settings for this keyspace. No request is sent to a server that does not confirm the name, such as etcd.
+     * If the cluster has no such keyspace, requests are refused with the code {@code NOT_FOUND}.
      *
      * @throws IllegalArgumentException if the name is neither empty nor a DNS label in lower case
      */

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Waits until the cluster has carried out a change of keyspaces. Each method returns a sentence about the result, or throws
- * a {@link LostException}.
+ * Waits until the cluster has carried out a change of keyspaces. Each method returns a sentence about the result, or
+ * throws a {@link LostException}.
  */
 final class KeyspaceProgress {
     private static final long FIRST_PAUSE_MILLIS = 10;

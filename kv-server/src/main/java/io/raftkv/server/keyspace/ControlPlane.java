@@ -30,7 +30,9 @@ public final class ControlPlane implements AutoCloseable {
         return new ControlPlane(loops);
     }
 
-    /** Returns when {@link LocalReplicas} will no longer be called. The replicas keep running; their owner stops them. */
+    /**
+     * Returns when {@link LocalReplicas} will no longer be called. The replicas keep running; their owner stops them.
+     */
     @Override
     public void close() {
         loops.forEach(Loop::close);

@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * The settings of a machine's {@link ControlPlane}. All but the first apply while it leads the first keyspace.
  *
- * @param failureDomain the name of the machines that may fail together with this one, at most 63 characters; empty if it
- *     fails alone
+ * @param failureDomain the name of the machines that may fail together with this one, at most 63 characters; empty if
+ *     it fails alone
  * @param replaceAfter how long a machine must be silent before its replicas are replaced; positive
  * @param calm how long a keyspace and the health of all machines must be unchanged before the keyspace is touched just
  *     for balance; not negative

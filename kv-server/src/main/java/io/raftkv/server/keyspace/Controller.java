@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On the leader of the first keyspace, records which machines answer, and then what the {@link Planner} decides. It only
- * edits the catalog, which checks each change, so a former leader that is still at work does no harm.
+ * On the leader of the first keyspace, records which machines answer, and then what the {@link Planner} decides. It
+ * only edits the catalog, which checks each change, so a former leader that is still at work does no harm.
  */
 final class Controller implements LoopBody {
 

@@ -66,8 +66,8 @@ sealed interface GroupStep {
     }
 
     /**
-     * A voter that works leaves only when the group has all its other voters. A member that the catalog no longer lists was
-     * added by a request that arrived late.
+     * A voter that works leaves only when the group has all its other voters. A member that the catalog no longer lists
+     * was added by a request that arrived late.
      */
     private static Optional<GroupStep> remove(Keyspace keyspace, RaftStatus status) {
         Configuration members = status.configuration();

@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's requests about keyspaces, on any machine; see {@code keyspaces.proto}. Independent of gRPC, and checks no
- * rights. All methods return at once and are safe for use by any thread. A future fails with a {@link CatalogException} if
- * the request was refused, or like one of {@link io.raftkv.server.kv.ReplicatedStore}.
+ * An operator's requests about keyspaces, on any machine; see {@code keyspaces.proto}. Independent of gRPC, and checks
+ * no rights. All methods return at once and are safe for use by any thread. A future fails with a {@link
+ * CatalogException} if the request was refused, or like one of {@link io.raftkv.server.kv.ReplicatedStore}.
  */
 public final class KeyspaceAdmin {
 

@@ -42,7 +42,9 @@ public record Launch(Keyspace keyspace, Replica replica) {
         return Configuration.of(addresses);
     }
 
-    /** The environment for the node. In it, the first leader of a new keyspace does not wait for an election timeout. */
+    /**
+     * The environment for the node. In it, the first leader of a new keyspace does not wait for an election timeout.
+     */
     public Environment environment(Environment hosted) {
         return new WithHeadStart(hosted, leadsFirst() ? AT_ONCE : Duration.ZERO);
     }

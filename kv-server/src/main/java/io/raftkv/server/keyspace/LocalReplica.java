@@ -70,9 +70,10 @@ final class LocalReplica {
     }
 
     /**
-     * Creates or starts the replica if that is due. An empty directory is created only for a replica that has never run,
-     * because one that has would have forgotten its votes and entries (known bug wiped-voter). An old catalog may call a
-     * replica planned that has run since, so that takes a current one. Starting with existing data is always safe.
+     * Creates or starts the replica if that is due. An empty directory is created only for a replica that has never
+     * run, because one that has would have forgotten its votes and entries (known bug wiped-voter). An old catalog may
+     * call a replica planned that has run since, so that takes a current one. Starting with existing data is always
+     * safe.
      *
      * @param isCurrent whether the catalog has everything that was committed before this process began
      */
@@ -175,8 +176,8 @@ final class LocalReplica {
     }
 
     /**
-     * Decides again, after a linearizable read of both groups. A deposed leader might otherwise report that a replica has
-     * left when it just has not heard of it joining, and that replica would be deleted.
+     * Decides again, after a linearizable read of both groups. A deposed leader might otherwise report that a replica
+     * has left when it just has not heard of it joining, and that replica would be deleted.
      */
     private CompletableFuture<?> lead(RaftNode<?> running) {
         return first.latestCatalog()

@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * The replicas on this machine. Each has a directory in a {@code RaftHost}, and a store.
  *
- * <p>One loop calls these methods, and only once the catalog is in use. They may block. A {@link RuntimeException} affects
- * only the replica concerned; its message is shown to the operator.
+ * <p>One loop calls these methods, and only once the catalog is in use. They may block. A {@link RuntimeException}
+ * affects only the replica concerned; its message is shown to the operator.
  */
 public interface LocalReplicas {
 
