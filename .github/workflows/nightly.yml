@@ -124,6 +124,10 @@ jobs:
       - run: >
           mvn -B verify -DskipITs -Dtest=StateSpaceTest -Dsurefire.failIfNoSpecifiedTests=false
           -Draftkv.explore.defaults=true -Draftkv.test.flags="-ea -Xmx2g"
+      # Moves and drains of keyspaces that crashes and partitions interrupt.
+      - run: >
+          mvn -B -pl kv-server -am test -Draftkv.keyspaces.seeds=500
+          -Dtest=ControlPlaneTest -Dsurefire.failIfNoSpecifiedTests=false
       # Every exercise with the project's code and with all wrong solutions.
       - run: >
           mvn -B verify -DskipITs -Dtest=JudgeTest -Dsurefire.failIfNoSpecifiedTests=false -Draftkv.exercises.all=true
