@@ -272,7 +272,7 @@ public record LeaseChecker(int keys) implements Checker {
         return endOf(end) < renewed + shortest - clockFaults * LOST_PER_CLOCK_FAULT.toNanos();
     }
 
-    /** Any member may answer, and a fault of its clock may have begun long ago. So all must have been healed in time. */
+    /** Any member may answer, and a fault of its clock may have begun long ago. So all must have been healed. */
     private static boolean wereClocksRight(Operation from, Operation to, History history) {
         long settled = from.invocation().timeNanos()
                 - Duration.ofSeconds(COARSE_SECONDS).toNanos();

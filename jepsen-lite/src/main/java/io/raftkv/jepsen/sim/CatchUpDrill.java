@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A candidate and an observer wait at a follower that misses the end of the leader's lease. The others compact their
- * stores and logs, so the follower catches up by a snapshot and never sees that event. Neither client may wait for ever.
+ * stores and logs, so the follower catches up by a snapshot and never sees that event. Neither may wait for ever.
  */
 record CatchUpDrill(DrillGround ground) {
 

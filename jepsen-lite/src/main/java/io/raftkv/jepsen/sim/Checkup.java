@@ -155,7 +155,7 @@ final class Checkup {
                 .thenAccept(read -> require(read.getCount() == 0, "keys are there although their lease was revoked"));
     }
 
-    /** Reads the key while a write creates or deletes it. The read must see the write if and only if its revision says so. */
+    /** Reads the key while a write creates or deletes it. The read must show what its revision has. */
     private CompletableFuture<?> readDuring(CompletableFuture<ResponseHeader> write, boolean creates) {
         var read = store.range(Etcd.get(key).toBuilder().setSerializable(true).build());
         return write.thenAcceptBoth(read, (written, seen) -> {

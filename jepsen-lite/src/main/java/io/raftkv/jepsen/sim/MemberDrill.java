@@ -30,9 +30,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds, updates, promotes and removes a learner through the Cluster service, and often cuts off the leader while a change
- * is on its way. A change that is reported as made must show in the answer, and in the next linearizable list of the
- * former leader. The drill ends at the first change that fails, because that may still take effect later.
+ * Adds, updates, promotes and removes a learner through the Cluster service, and often cuts off the leader while a
+ * change is on its way. A change that is reported as made must show in the answer, and in the next linearizable list of
+ * the former leader. The drill ends at the first change that fails, because that may still take effect later.
  */
 final class MemberDrill {
 

@@ -167,8 +167,8 @@ final class Handovers<A> {
     }
 
     /**
-     * A hand-over for the time after the faults. An error proves nothing, but one hand-over must work in the end, because
-     * every final read must succeed.
+     * A hand-over for the time after the faults. An error proves nothing, but one hand-over must work in the end,
+     * because every final read must succeed.
      */
     static Attempt untilItWorks(Function<RandomGenerator, Attempt> handOver, String success) {
         var random = new SplittableRandom(0);

@@ -125,8 +125,12 @@ final class BlindMistakes {
                     1,
                     ofServer(
                             "lock.Line",
-                            ".setTarget(Compare.CompareTarget.VALUE)\n                                .setResult(Compare.CompareResult.EQUAL)\n                                .setValue(value))",
-                            ".setTarget(Compare.CompareTarget.CREATE)\n                                .setResult(Compare.CompareResult.GREATER)\n                                .setCreateRevision(0))")),
+                            ".setTarget(Compare.CompareTarget.VALUE)\n"
+                                    + "                                .setResult(Compare.CompareResult.EQUAL)\n"
+                                    + "                                .setValue(value))",
+                            ".setTarget(Compare.CompareTarget.CREATE)\n"
+                                    + "                                .setResult(Compare.CompareResult.GREATER)\n"
+                                    + "                                .setCreateRevision(0))")),
             // A client waits for a lock or observes an election on a member that falls behind and gets a snapshot with
             // a later compaction, or a compaction overtakes its look. Its internal watch is cancelled and it never
             // looks again: Lock hangs although the lock is free.
@@ -147,7 +151,8 @@ final class BlindMistakes {
                     ofServer(
                             "rights.AuthChanges",
                             "var permissions = without(role, added.getKey(), added.getRangeEnd());",
-                            "var permissions = new ArrayList<>(role.getKeyPermissionList());\n        permissions.remove(added);")),
+                            "var permissions = new ArrayList<>(role.getKeyPermissionList());\n"
+                                    + "        permissions.remove(added);")),
             // After a change of a password or a new user was acknowledged, Authenticate on a member that lags or is cut
             // off refuses the right password, and gives a token for the old one.
             Mutant.of(

@@ -13,6 +13,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
+import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
 import io.raftkv.client.proto.v3electionpb.CampaignRequest;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
@@ -45,7 +46,8 @@ class QuestionsTest {
                     RangeRequest.getDescriptor(),
                     LockRequest.getDescriptor(),
                     CampaignRequest.getDescriptor(),
-                    OpenSessionRequest.getDescriptor())
+                    OpenSessionRequest.getDescriptor(),
+                    AddKeyspaceRequest.getDescriptor())
             .map(Descriptor::getFile)
             .toList();
 
