@@ -112,6 +112,14 @@ record KeyspaceReplica(
         return new KeyspaceReplica(allowance, node, store, requests, quota, alarms, headers);
     }
 
+    /** Without a majority, a member that has crashed cannot apply its log again. Only its store can be recovered. */
+    static void flushRegularly(Runnable flush, OpenParts parts) {
+        parts.repeat("store-flush", Duration.ofMinutes(1), Duration.ofMinutes(1), () -> {
+            flush.run();
+            return true;
+        });
+    }
+
     /** Compares the replicas' data regularly, if the flags ask for it. Returns the check, for other occasions. */
     CorruptionCheck checkForCorruption(ServerConfig config, PeerHashes peers, OpenParts parts) {
         var interval = config.upkeep().corruptCheckTime();

@@ -5,6 +5,8 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.ListenException;
 import io.raftkv.server.api.ClientPorts;
+import io.raftkv.server.api.ForwardingService;
+import io.raftkv.server.api.LocalKeyspaces;
 import io.raftkv.server.api.PeerDiscoveryService;
 import io.raftkv.server.api.WaitingPorts;
 import io.raftkv.server.auth.Tokens;
@@ -35,7 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One server. Starts its parts, from the disk up to the client ports, and stops them in reverse order.
  *
- * <p>The {@link Machine} is what a server has once. On it runs a replica of the {@link FirstKeyspace}.
+ * <p>The {@link Machine} is what a server has once. On it runs its replica of the first keyspace,
+ * the {@link FirstReplica}, and replicas of any {@link FurtherKeyspaces}.
  */
 public final class KvServer implements AutoCloseable {
 
@@ -43,12 +46,16 @@ public final class KvServer implements AutoCloseable {
 
     private final OpenParts parts;
     private final ClusterIdentity identity;
-    private final FirstKeyspace first;
+    private final FirstReplica first;
+    private final FurtherKeyspaces further;
+    private final CompletionStage<Void> failure;
 
-    private KvServer(OpenParts parts, ClusterIdentity identity, FirstKeyspace first) {
+    private KvServer(OpenParts parts, ClusterIdentity identity, FirstReplica first, FurtherKeyspaces further) {
         this.parts = parts;
         this.identity = identity;
         this.first = first;
+        this.further = further;
+        this.failure = either(first.replica().node().failure(), further.failure());
     }
 
     /**
@@ -103,18 +110,30 @@ public final class KvServer implements AutoCloseable {
         var meters = parts.add(new Meters(Version.own(), Commit.id()));
         certificateExpiry.register(meters.registry());
         var discovery = new PeerDiscoveryService(identity, clock);
-        var transport = parts.add(Machine.transport(config, identity, List.of(discovery), meters));
+        var local = new LocalKeyspaces(config.clientConnections().limits());
+        var forwarding = new ForwardingService(local, () -> ThreadShare.pool("forwarded", 1));
+        var transport = parts.add(Machine.transport(config, identity, List.of(discovery, forwarding), meters));
         var machine = new Machine(config, identity, clock, meters, transport, discovery, peerClient, tokens);
 
-        var first = new FirstKeyspace(machine, enrolment, waitingPorts, parts);
+        var first = new FirstReplica(machine, enrolment, waitingPorts, parts);
         var node = first.replica().node();
         var services = first.openServices();
+        var observer = monitoring.start(meters, node, peerClient, clock);
+        var further = new FurtherKeyspaces(machine, first, local, observer, parts);
         waitingPorts.close();
-        var ports = parts.add(ClientPorts.open(
-                config, services, pages(first, machine), monitoring.start(meters, node, peerClient, clock)));
+        var ports = parts.add(ClientPorts.open(config, services, pages(first, machine), observer, further.routes()));
         Practice.begin(config, ports, parts);
         logStart(config, identity, node);
-        return new KvServer(parts, identity, first);
+        return new KvServer(parts, identity, first, further);
+    }
+
+    /** Fails with the same exception as the first of them that fails. */
+    private static CompletionStage<Void> either(CompletionStage<Void> one, CompletionStage<Void> other) {
+        var failure = new CompletableFuture<Void>();
+        for (var stage : List.of(one, other)) {
+            var unused = stage.whenComplete((none, cause) -> failure.completeExceptionally(cause));
+        }
+        return failure;
     }
 
     /** The identity of this server and of its cluster. */
@@ -126,7 +145,7 @@ public final class KvServer implements AutoCloseable {
      * Completes exceptionally if the server has failed and can no longer be trusted, for example after a disk error.
      */
     public CompletionStage<Void> failure() {
-        return first.replica().node().failure();
+        return failure;
     }
 
     /** Completes when the server has processed a request, with an exception if there is no leader. */
@@ -142,12 +161,12 @@ public final class KvServer implements AutoCloseable {
     }
 
     /**
-     * Transfers the leadership if this server leads, accepts no new requests, waits for open requests, and closes all
+     * Transfers the leaderships that this server has, accepts no new requests, waits for open requests, and closes all
      * parts. Blocks for some seconds at most.
      */
     @Override
     public void close() {
-        first.handover().run();
+        further.handOver();
         parts.close();
     }
 
@@ -163,7 +182,7 @@ public final class KvServer implements AutoCloseable {
         return new AdjustableClock(System::nanoTime);
     }
 
-    private static HttpEndpoints pages(FirstKeyspace first, Machine machine) {
+    private static HttpEndpoints pages(FirstReplica first, Machine machine) {
         var pages = new HashMap<>(first.healthPages());
         pages.put("/version", new VersionPage(Version.API, Version.own(), Commit.id()));
         pages.put("/metrics", new MetricsPage(machine.meters()));

@@ -59,11 +59,14 @@ record Machine(
                 .map(url -> url.resolve("--listen-peer-urls"))
                 .toList();
         // The map of peers is empty, because the node takes their addresses from the Raft configuration.
-        return new GrpcTransport(
+        var transport = new GrpcTransport(
                 GrpcTransportConfig.of(identity.clusterId(), GROUP, identity.memberId(), listen, Map.of())
                         .withLimits(MAX_PEER_MESSAGE_BYTES, MAX_QUEUED_BYTES_PER_PEER)
                         .withSecurity(config.peerSecurity())
                         .withServices(services),
                 meters.registry());
+        // Others may send messages for a replica before this machine has heard of it. They will repeat them.
+        transport.onFreight(early -> {});
+        return transport;
     }
 }

@@ -35,7 +35,16 @@ final class OpenParts implements AutoCloseable {
      * loop, it may wait for other servers, because closing does not wait for it.
      */
     void repeat(String name, Duration firstPause, Duration pause, BooleanSupplier check) {
-        var thread = Thread.ofPlatform().name(name).daemon().start(() -> {
+        repeat(Thread.ofPlatform().daemon(), name, firstPause, pause, check);
+    }
+
+    /** Like {@link #repeat}, for a check that soon returns false, and that many keyspaces make at the same time. */
+    void retry(String name, Duration pause, BooleanSupplier check) {
+        repeat(Thread.ofVirtual(), name, Duration.ZERO, pause, check);
+    }
+
+    private void repeat(Thread.Builder kind, String name, Duration firstPause, Duration pause, BooleanSupplier check) {
+        var thread = kind.name(name).start(() -> {
             try {
                 Thread.sleep(firstPause);
                 while (mustRepeat(name, check)) {

@@ -4,7 +4,6 @@ import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -118,7 +117,7 @@ public final class Authentication implements ServerInterceptor {
     private Caller caller(Arrived<?, ?> arrived, AuthState state) {
         if (arrived.token() == null) {
             var name = commonNames == CommonNames.IDENTIFY_USERS
-                    ? CommonName.of(arrived.call().getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
+                    ? CommonName.ofClient(arrived.call().getAttributes())
                     : "";
             return name.isEmpty() ? Caller.ANONYMOUS : Caller.of(name, state.revision());
         }

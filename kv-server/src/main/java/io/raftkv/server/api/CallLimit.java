@@ -64,7 +64,15 @@ final class CallLimit {
     private final Kind streams;
     private final LogLimiter limiter = new LogLimiter(System::nanoTime);
 
+    /** The clients whose calls are counted, for the log. */
+    private final String whose;
+
     CallLimit(ClientLimits limits) {
+        this(limits, "clients");
+    }
+
+    CallLimit(ClientLimits limits, String whose) {
+        this.whose = whose;
         this.requests =
                 new Kind("requests", "--max-waiting-requests", limits.maxWaitingRequests(), new AtomicInteger());
         this.streams = new Kind("streams", "--max-open-streams", limits.maxOpenStreams(), new AtomicInteger());
@@ -79,8 +87,9 @@ final class CallLimit {
         kind.open.decrementAndGet();
         if (limiter.isNews(kind.flag)) {
             LOG.warn(
-                    "refusing {} of clients: too many are open; use more members or fewer clients, or raise {} max={}",
+                    "refusing {} of {}: too many are open; use more members or fewer clients, or raise {} max={}",
                     kind.name,
+                    whose,
                     kind.flag,
                     kind.max);
         }

@@ -18,6 +18,7 @@ import io.raftkv.raft.http2.Http2;
 import io.raftkv.server.api.json.JsonConnection;
 import io.raftkv.server.api.json.JsonMethods;
 import io.raftkv.server.config.ClientConnections;
+import io.raftkv.server.config.KeyspaceSettings;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
@@ -47,6 +48,7 @@ public final class ClientPorts implements AutoCloseable {
 
     static final String CLIENT_FLAG = "--listen-client-urls";
     static final String METRICS_FLAG = "--listen-metrics-urls";
+    private static final String KEYSPACE_FLAG = "--keyspace-urls";
     private static final String PEER_FLAG = "--listen-peer-urls";
 
     /**
@@ -67,6 +69,8 @@ public final class ClientPorts implements AutoCloseable {
     /** How long clients may take to read their last responses. */
     private static final Duration FLUSH_TIME = Duration.ofMillis(500);
 
+    private static final Duration DRAIN_CHECK = Duration.ofMillis(10);
+
     private final EventLoops loops = EventLoops.create();
     private final HealthStatusManager health = new HealthStatusManager();
     private final CallLimit callLimit;
@@ -77,6 +81,7 @@ public final class ClientPorts implements AutoCloseable {
 
     private final Duration drainTime;
     private final List<Server> servers = new ArrayList<>();
+    private final List<Integer> clientPorts = new ArrayList<>();
     private final List<Channel> metricsChannels = new ArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -85,8 +90,16 @@ public final class ClientPorts implements AutoCloseable {
 
     private final ConnectionLimit limit;
 
+    /** Null if only the first keyspace is served. */
+    private final @Nullable Routes routes;
+
     private ClientPorts(
-            HttpEndpoints pages, @Nullable SecuredChannels tls, ClientConnections connections, Duration drainTime) {
+            HttpEndpoints pages,
+            @Nullable SecuredChannels tls,
+            ClientConnections connections,
+            Duration drainTime,
+            @Nullable Routes routes) {
+        this.routes = routes;
         this.limit = new ConnectionLimit(connections.maxConnections());
         this.callLimit = new CallLimit(connections.limits());
         this.calls = new OpenCalls(callLimit);
@@ -109,6 +122,7 @@ public final class ClientPorts implements AutoCloseable {
             throw new StartRefusedException(String.valueOf(wrong.getMessage()), wrong);
         }
         config.client().listen().forEach(url -> check(url, CLIENT_FLAG));
+        config.keyspaces().urls().forEach(url -> check(url, KEYSPACE_FLAG));
         config.metricsUrls().forEach(url -> check(url, METRICS_FLAG));
         config.peer().listen().forEach(url -> check(url, PEER_FLAG));
     }
@@ -131,16 +145,20 @@ public final class ClientPorts implements AutoCloseable {
         return open(config, services, pages, DRAIN_TIME);
     }
 
-    /** The same, and reports all calls to {@code observer}. */
+    /** The same for all keyspaces, including their own ports. Reports the calls of the first to {@code observer}. */
     public static ClientPorts open(
-            ServerConfig config, List<BindableService> services, HttpEndpoints pages, ObservedCalls observer) {
-        return open(config, services, pages, DRAIN_TIME, List.of(observer));
+            ServerConfig config,
+            List<BindableService> services,
+            HttpEndpoints pages,
+            ObservedCalls observer,
+            Routes routes) {
+        return open(config, services, pages, DRAIN_TIME, List.of(observer), routes);
     }
 
     /** The same, with another time for calls in progress when the ports are closed. */
     static ClientPorts open(
             ServerConfig config, List<BindableService> services, HttpEndpoints pages, Duration drainTime) {
-        return open(config, services, pages, drainTime, List.of());
+        return open(config, services, pages, drainTime, List.of(), null);
     }
 
     private static ClientPorts open(
@@ -148,13 +166,19 @@ public final class ClientPorts implements AutoCloseable {
             List<BindableService> services,
             HttpEndpoints pages,
             Duration drainTime,
-            List<ObservedCalls> observers) {
+            List<ObservedCalls> observers,
+            @Nullable Routes routes) {
         var tls = ClientTls.contextOf(config).map(SecuredChannels::new).orElse(null);
-        var ports = new ClientPorts(pages, tls, config.clientConnections(), drainTime);
+        var ports = new ClientPorts(pages, tls, config.clientConnections(), drainTime, routes);
         ports.interceptors.addAll(observers);
         try {
             for (var url : config.client().listen()) {
-                ports.serveGrpc(url, services, config);
+                ports.clientPorts.add(ports.serveGrpc(url, null, services, config));
+            }
+            for (var port : routes == null
+                    ? List.<KeyspaceSettings.Port>of()
+                    : config.keyspaces().ports()) {
+                ports.serveGrpc(port.url(), port.keyspace(), services, config);
             }
             for (var url : config.metricsUrls()) {
                 ports.serveHttp(url);
@@ -169,7 +193,7 @@ public final class ClientPorts implements AutoCloseable {
 
     /** The ports of the client URLs, in order. Needed if a URL has port 0. */
     public List<Integer> clientPorts() {
-        return servers.stream().map(Server::getPort).toList();
+        return List.copyOf(clientPorts);
     }
 
     /** The number of open connections to the client URLs. */
@@ -187,9 +211,13 @@ public final class ClientPorts implements AutoCloseable {
     /**
      * Calls run on the thread of their connection, because no service blocks, and a thread pool would add two wake-ups
      * per call.
+     *
+     * @param keyspace the only one that this URL serves; null for all
+     * @return the port
      */
-    private void serveGrpc(Url url, List<BindableService> services, ServerConfig config) {
-        var address = url.resolve(CLIENT_FLAG);
+    private int serveGrpc(Url url, @Nullable String keyspace, List<BindableService> services, ServerConfig config) {
+        var flag = keyspace == null ? CLIENT_FLAG : KEYSPACE_FLAG;
+        var address = url.resolve(flag);
         if (url.scheme() == Url.Scheme.HTTP && !address.getAddress().isLoopbackAddress()) {
             LOG.warn(
                     "CLIENT PORT WITHOUT TLS: everything that is sent to {}, including passwords, can be read and changed"
@@ -198,13 +226,17 @@ public final class ClientPorts implements AutoCloseable {
         }
         int maxMessageBytes = config.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES;
         var connections = config.clientConnections();
+        var routed = new ArrayList<>(interceptors);
+        if (routes != null) {
+            routed.add(routes.calls(keyspace));
+        }
         var json = new JsonMethods(services.stream()
-                .map(service -> ServerInterceptors.intercept(service, interceptors))
+                .map(service -> ServerInterceptors.intercept(service, routed))
                 .toList());
         Supplier<List<ChannelHandler>> jsonHandlers = connections.json() == ClientConnections.Json.SERVED
                 ? () -> JsonConnection.handlers(json, maxMessageBytes)
                 : List::of;
-        var protocols = new ProtocolSwitch(pages, limit, jsonHandlers, tlsOf(url));
+        var protocols = new ProtocolSwitch(pagesOf(keyspace), limit, jsonHandlers, tlsOf(url));
         var settings = new ConnectionSettings(
                 maxMessageBytes,
                 WINDOW_BYTES,
@@ -214,9 +246,9 @@ public final class ClientPorts implements AutoCloseable {
                 connections.pingTimeout());
         var served = Stream.concat(
                         Stream.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance())
-                                .map(BindableService::bindService),
-                        services.stream().map(RequestReader::of))
-                .map(service -> ServerInterceptors.intercept(service, interceptors))
+                                .map(service -> ServerInterceptors.intercept(service, interceptors)),
+                        services.stream()
+                                .map(service -> ServerInterceptors.intercept(RequestReader.of(service), routed)))
                 .toList();
         var server = Http2.chosen() == Http2.LEAN
                 ? new GrpcServer(
@@ -241,9 +273,14 @@ public final class ClientPorts implements AutoCloseable {
         CallRights.requireFor(server.getServices());
         try {
             servers.add(server.start());
+            return server.getPort();
         } catch (IOException e) {
-            throw cannotListen(url, CLIENT_FLAG, e);
+            throw cannotListen(url, flag, e);
         }
+    }
+
+    private HttpEndpoints pagesOf(@Nullable String keyspace) {
+        return routes == null ? pages : routes.pages(pages, keyspace);
     }
 
     private @Nullable SecuredChannels tlsOf(Url url) {
@@ -252,6 +289,7 @@ public final class ClientPorts implements AutoCloseable {
 
     private void serveHttp(Url url) {
         var secured = tlsOf(url);
+        var routed = pagesOf(null);
         var bound = new ServerBootstrap()
                 .group(loops.acceptors(), loops.workers())
                 .channel(loops.channelType())
@@ -261,7 +299,7 @@ public final class ClientPorts implements AutoCloseable {
                         if (secured != null) {
                             secured.addTo(channel.pipeline());
                         }
-                        HttpConnection.addTo(channel.pipeline(), pages);
+                        HttpConnection.addTo(channel.pipeline(), routed);
                     }
                 })
                 .bind(url.resolve(METRICS_FLAG))
@@ -302,23 +340,36 @@ public final class ClientPorts implements AutoCloseable {
         health.enterTerminalState();
         servers.forEach(Server::shutdown);
         calls.endStreams();
+        if (routes != null) {
+            routes.local().beginStop();
+        }
         metricsChannels.forEach(channel -> channel.close().awaitUninterruptibly());
         try {
             awaitTermination(drainTime);
-            calls.endAll();
+            endAll();
             awaitTermination(FLUSH_TIME);
         } catch (InterruptedException interrupted) {
-            calls.endAll();
+            endAll();
             Thread.currentThread().interrupt();
         }
         loops.close();
     }
 
-    /** Waits until all connections are closed, but at most for {@code time}. */
+    private void endAll() {
+        calls.endAll();
+        if (routes != null) {
+            routes.local().calls().endAll();
+        }
+    }
+
+    /** Waits until all connections are closed and the calls of other machines have ended, but at most for {@code time}. */
     private void awaitTermination(Duration time) throws InterruptedException {
         long deadline = System.nanoTime() + time.toNanos();
         for (var server : servers) {
             server.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+        while (routes != null && !routes.local().calls().isIdle() && System.nanoTime() - deadline < 0) {
+            Thread.sleep(DRAIN_CHECK);
         }
     }
 }

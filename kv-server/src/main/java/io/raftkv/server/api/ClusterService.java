@@ -94,7 +94,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         return roster.members().stream().map(ClusterService::print).toList();
     }
 
-    private static io.raftkv.client.proto.etcdserverpb.Member print(Member member) {
+    static io.raftkv.client.proto.etcdserverpb.Member print(Member member) {
         return io.raftkv.client.proto.etcdserverpb.Member.newBuilder()
                 .setID(member.id())
                 .setName(member.name())

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.raftkv.raft.tls.Der;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -31,7 +33,16 @@ final class CommonName {
     private static final int IA5_STRING = 0x16;
     private static final int BMP_STRING = 0x1e;
 
+    /** The name that another machine has read, for a call that it has forwarded. */
+    static final Attributes.Key<String> FORWARDED = Attributes.Key.create("forwarded common name");
+
     private CommonName() {}
+
+    /** The common name of the client of a call with these attributes; empty if there is none. */
+    static String ofClient(Attributes call) {
+        var forwarded = call.get(FORWARDED);
+        return forwarded != null ? forwarded : of(call.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+    }
 
     /**
      * The common name of the certificate with which a client has opened a session.

@@ -1,6 +1,7 @@
 package io.raftkv.server.api;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -8,11 +9,12 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 
-/** An already encoded response, in the form that gRPC reads. */
+/** An already encoded message, in the form that gRPC reads. */
 final class EncodedMessage extends FilterInputStream implements Drainable, KnownLength {
 
-    /** Passes encoded responses on unchanged. */
+    /** Passes encoded messages on unchanged. */
     enum Marshaller implements MethodDescriptor.Marshaller<ByteString> {
         INSTANCE;
 
@@ -23,7 +25,24 @@ final class EncodedMessage extends FilterInputStream implements Drainable, Known
 
         @Override
         public ByteString parse(InputStream stream) {
-            throw new UnsupportedOperationException("a server receives no responses");
+            try {
+                return ByteString.readFrom(stream);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** Like {@code usual}, but also accepts messages that are already encoded, such as those of another machine. */
+    record Tolerant<M>(MethodDescriptor.Marshaller<M> usual) implements MethodDescriptor.Marshaller<M> {
+        @Override
+        public InputStream stream(M message) {
+            return message instanceof ByteString encoded ? new EncodedMessage(encoded) : usual.stream(message);
+        }
+
+        @Override
+        public M parse(InputStream stream) {
+            return usual.parse(stream);
         }
     }
 
@@ -32,6 +51,11 @@ final class EncodedMessage extends FilterInputStream implements Drainable, Known
     private EncodedMessage(ByteString encoded) {
         super(encoded.newInput());
         this.encoded = encoded;
+    }
+
+    /** The encoding of a protobuf message, which may be encoded already. */
+    static ByteString bytesOf(Object message) {
+        return message instanceof ByteString encoded ? encoded : ((MessageLite) message).toByteString();
     }
 
     /** Writes the entire message. Call this only if nothing was read before. */

@@ -89,13 +89,46 @@ public final class ObservedCalls implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        var observed = new ObservedCall<>(call, headers);
+        return observe("", call, headers, next);
+    }
+
+    /** The same observer for the calls of a keyspace besides the first. */
+    ServerInterceptor of(String keyspace) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                return observe(keyspace, call, headers, next);
+            }
+        };
+    }
+
+    private <Q, A> ServerCall.Listener<Q> observe(
+            String keyspace, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        var observed = new ObservedCall<>(call, headers, keyspace);
         try {
             return new Events<>(next.startCall(observed, headers), observed);
         } catch (RuntimeException | Error failed) { // gRPC closes the call, but tells no listener
             observed.end(Status.UNKNOWN);
             throw failed;
         }
+    }
+
+    /** How long the client waits for its call, in nanoseconds; negative if it has no deadline. */
+    static long timeoutNanos(Metadata headers) {
+        var timeout = TIMEOUT_TEXT.matcher(String.valueOf(headers.get(TIMEOUT)));
+        if (!timeout.matches()) {
+            return -1;
+        }
+        var unit = switch (timeout.group(2)) {
+            case "n" -> TimeUnit.NANOSECONDS;
+            case "u" -> TimeUnit.MICROSECONDS;
+            case "m" -> TimeUnit.MILLISECONDS;
+            case "S" -> TimeUnit.SECONDS;
+            case "M" -> TimeUnit.MINUTES;
+            default -> TimeUnit.HOURS;
+        };
+        return unit.toNanos(Long.parseLong(timeout.group(1)));
     }
 
     private static int sizeOf(Object message) {
@@ -110,6 +143,7 @@ public final class ObservedCalls implements ServerInterceptor {
     private final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final RequestTimes times = new RequestTimes(System::nanoTime);
         private final Metadata headers;
+        private final String keyspace;
         private final MethodDescriptor.MethodType type;
         private final RequestMeters.OfMethod counters;
         private String user = "";
@@ -118,8 +152,9 @@ public final class ObservedCalls implements ServerInterceptor {
         private volatile @Nullable Status status;
         private boolean hasEnded;
 
-        ObservedCall(ServerCall<Q, A> call, Metadata headers) {
+        ObservedCall(ServerCall<Q, A> call, Metadata headers, String keyspace) {
             super(call);
+            this.keyspace = keyspace;
             this.headers = headers;
             this.type = call.getMethodDescriptor().getType();
             this.counters = meters.of(call.getMethodDescriptor());
@@ -191,19 +226,8 @@ public final class ObservedCalls implements ServerInterceptor {
          * usually cancels the call shortly before the server would.
          */
         Status cancellation() {
-            var timeout = TIMEOUT_TEXT.matcher(String.valueOf(headers.get(TIMEOUT)));
-            if (type != MethodDescriptor.MethodType.UNARY || !timeout.matches()) {
-                return Status.CANCELLED;
-            }
-            var unit = switch (timeout.group(2)) {
-                case "n" -> TimeUnit.NANOSECONDS;
-                case "u" -> TimeUnit.MICROSECONDS;
-                case "m" -> TimeUnit.MILLISECONDS;
-                case "S" -> TimeUnit.SECONDS;
-                case "M" -> TimeUnit.MINUTES;
-                default -> TimeUnit.HOURS;
-            };
-            return times.elapsed() >= 0.9 * unit.toNanos(Long.parseLong(timeout.group(1)))
+            long timeout = timeoutNanos(headers);
+            return type == MethodDescriptor.MethodType.UNARY && timeout >= 0 && times.elapsed() >= 0.9 * timeout
                     ? Status.DEADLINE_EXCEEDED
                     : Status.CANCELLED;
         }
@@ -240,7 +264,8 @@ public final class ObservedCalls implements ServerInterceptor {
             return new Client(
                     connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote ? remote : null,
                     user,
-                    CommonName.of(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
+                    CommonName.ofClient(connection),
+                    keyspace);
         }
     }
 

@@ -56,6 +56,11 @@ final class OpenCalls implements ServerInterceptor {
         end(Serving.NONE);
     }
 
+    /** Whether no call is open. */
+    boolean isIdle() {
+        return calls.isEmpty();
+    }
+
     private void end(Serving remaining) {
         serving = remaining;
         calls.forEach(OpenCall::endUnlessServed);
@@ -147,7 +152,7 @@ final class OpenCalls implements ServerInterceptor {
                 hasEnded = true;
                 limit.explain(status);
                 var method = getMethodDescriptor().getFullMethodName();
-                if (hadNoEffect(status, method)) {
+                if (hadNoEffect(status, method) && !trailers.containsKey(EFFECT)) {
                     trailers.put(EFFECT, "none");
                 }
                 super.close(UnimplementedServices.explain(status, method), trailers);

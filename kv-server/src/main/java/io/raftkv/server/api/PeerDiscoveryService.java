@@ -25,9 +25,11 @@ import io.raftkv.server.proto.PeerMember;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -47,17 +49,20 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     private static final int CONFIRMATION_MILLIS = 500;
 
     /** The parts that are needed to answer requests. */
-    private record Parts(
-            Supplier<RaftStatus> status,
-            MemberDirectory directory,
-            Enlistment enlistment,
-            LongFunction<CompletableFuture<KvHash>> hash) {}
+    private record Parts(Supplier<RaftStatus> status, MemberDirectory directory, Enlistment enlistment) {}
+
+    /** A replica whose keys can be compared with those of others. */
+    private record Hashed(long memberId, LongFunction<CompletableFuture<KvHash>> hash) {}
 
     /** A list of members, and whether a majority has confirmed it. */
     private record Known(Roster roster, boolean isConfirmed) {}
 
     private final ClusterIdentity identity;
     private final LongSupplier clock;
+
+    /** By the cluster id of their keyspace. */
+    private final Map<Long, Hashed> hashes = new ConcurrentHashMap<>();
+
     private volatile boolean isFounding;
     private volatile @Nullable Parts parts;
     private volatile @Nullable Admission admission;
@@ -93,7 +98,14 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
             MemberDirectory directory,
             Enlistment enlistment,
             LongFunction<CompletableFuture<KvHash>> hash) {
-        parts = new Parts(status, directory, enlistment, hash);
+        hashes.put(identity.clusterId(), new Hashed(identity.memberId(), hash));
+        parts = new Parts(status, directory, enlistment);
+    }
+
+    /** Also computes hashes for a replica of a keyspace besides the first, until the result is closed. */
+    public AutoCloseable offerHashes(long clusterId, long memberId, LongFunction<CompletableFuture<KvHash>> hash) {
+        hashes.put(clusterId, new Hashed(memberId, hash));
+        return () -> hashes.remove(clusterId);
     }
 
     /** From now on, changes the members at the request of other servers. */
@@ -190,21 +202,21 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
 
     @Override
     public void hash(PeerHashRequest request, StreamObserver<PeerHashAnswer> observer) {
-        var open = parts;
-        if (open == null) {
+        var hashed = hashes.get(request.getClusterId());
+        if (hashed == null && parts == null) {
             refuse(observer);
             return;
         }
-        if (request.getClusterId() != identity.clusterId()) {
+        if (hashed == null) {
             observer.onError(Status.FAILED_PRECONDITION
                     .withDescription("this server is " + identity)
                     .asRuntimeException());
             return;
         }
         Answers.send(
-                open.hash().apply(request.getRevision()),
+                hashed.hash().apply(request.getRevision()),
                 hash -> PeerHashAnswer.newBuilder()
-                        .setMemberId(identity.memberId())
+                        .setMemberId(hashed.memberId())
                         .setHash(hash.hash())
                         .setRevision(hash.revision())
                         .setCompactedRevision(hash.compactedRevision())

@@ -49,7 +49,7 @@ record RequestReader(Marshaller<?> marshaller) implements Marshaller<Object> {
             parser = ProtoUtils.marshallerWithRecursionLimit(empty, RequestChecker.MAX_MESSAGE_DEPTH);
         }
         return ServerMethodDefinition.create(
-                usual.toBuilder(new RequestReader(parser), usual.getResponseMarshaller())
+                usual.toBuilder(new RequestReader(parser), new EncodedMessage.Tolerant<>(usual.getResponseMarshaller()))
                         .build(),
                 (ServerCallHandler<Object, A>) method.getServerCallHandler());
     }

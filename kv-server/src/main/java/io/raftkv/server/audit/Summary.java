@@ -196,6 +196,9 @@ final class Summary {
 
     /** Adds who has made a call. */
     static void copyClient(Client client, JsonObject target) {
+        if (!client.keyspace().isEmpty()) {
+            target.addProperty("keyspace", client.keyspace());
+        }
         if (!client.user().isEmpty()) {
             target.addProperty("user", client.user());
         }

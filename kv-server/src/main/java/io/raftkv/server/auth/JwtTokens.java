@@ -45,6 +45,7 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +54,9 @@ import org.slf4j.LoggerFactory;
 /**
  * JSON web tokens with the claims of etcd: {@code username}, {@code revision} (the auth revision), and {@code exp}. All
  * members have the same keys, so each accepts the tokens of the others, and of any program with the private key.
+ *
+ * <p>All keyspaces have the same keys, too. So the tokens of a keyspace besides the first have the claim {@code keyspace},
+ * which is its cluster id in hexadecimal.
  */
 final class JwtTokens implements Tokens {
     private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
@@ -87,10 +91,11 @@ final class JwtTokens implements Tokens {
 
     private static final String USER = "username";
     private static final String REVISION = "revision";
+    private static final String KEYSPACE = "keyspace";
     private static final int MAX_VERIFIED = 10_000;
 
     /** A token whose signature was valid, and the time at which it expires. */
-    private record Verified(Caller caller, long expiresAtMillis) {}
+    private record Verified(Caller caller, @Nullable String keyspace, long expiresAtMillis) {}
 
     private final JWSAlgorithm algorithm;
     private final Duration ttl;
@@ -218,7 +223,7 @@ final class JwtTokens implements Tokens {
     }
 
     private void checkPair() throws JOSEException {
-        if (signer != null && verify(sign(signer, "", 0)) == null) {
+        if (signer != null && verify(sign(signer, "", 0, null)) == null) {
             throw new StartRefusedException(FLAG + ": pub-key and priv-key do not belong together");
         }
     }
@@ -229,21 +234,52 @@ final class JwtTokens implements Tokens {
     }
 
     @Override
+    public Tokens forKeyspace(long clusterId) {
+        var keyspace = Long.toHexString(clusterId);
+        return new Tokens() {
+            @Override
+            public Tokens forKeyspace(long other) {
+                return JwtTokens.this.forKeyspace(other);
+            }
+
+            @Override
+            public boolean needKey() {
+                return false;
+            }
+
+            @Override
+            public String issue(Caller user, AuthState state) throws KvException {
+                return issueIn(keyspace, user);
+            }
+
+            @Override
+            public @Nullable Caller read(String token, AuthState state) {
+                return readIn(keyspace, token);
+            }
+        };
+    }
+
+    @Override
     public String issue(Caller user, AuthState state) throws KvException {
+        return issueIn(null, user);
+    }
+
+    private String issueIn(@Nullable String keyspace, Caller user) throws KvException {
         if (signer == null) {
             throw new KvException(KvError.CANNOT_SIGN_TOKENS);
         }
         try {
-            return sign(signer, user.user(), user.revision());
+            return sign(signer, user.user(), user.revision(), keyspace);
         } catch (JOSEException e) {
             throw new IllegalStateException("a token cannot be signed", e);
         }
     }
 
-    private String sign(JWSSigner key, String user, long revision) throws JOSEException {
+    private String sign(JWSSigner key, String user, long revision, @Nullable String keyspace) throws JOSEException {
         var claims = new JWTClaimsSet.Builder()
                 .claim(USER, user)
                 .claim(REVISION, revision)
+                .claim(KEYSPACE, keyspace)
                 .expirationTime(Date.from(clock.instant().plus(ttl)))
                 .build();
         var token = new SignedJWT(new JWSHeader(algorithm), claims);
@@ -253,6 +289,10 @@ final class JwtTokens implements Tokens {
 
     @Override
     public @Nullable Caller read(String token, AuthState state) {
+        return readIn(null, token);
+    }
+
+    private @Nullable Caller readIn(@Nullable String keyspace, String token) {
         var known = verified.getIfPresent(token);
         if (known == null) {
             known = verify(token);
@@ -261,7 +301,9 @@ final class JwtTokens implements Tokens {
             }
             verified.put(token, known);
         }
-        return clock.millis() < known.expiresAtMillis() ? known.caller() : null;
+        return Objects.equals(keyspace, known.keyspace()) && clock.millis() < known.expiresAtMillis()
+                ? known.caller()
+                : null;
     }
 
     @SuppressWarnings("JavaUtilDate") // the library returns it
@@ -278,7 +320,10 @@ final class JwtTokens implements Tokens {
             boolean hasBegun = begin == null || !clock.instant().isBefore(begin.toInstant());
             var end = claims.getExpirationTime();
             return user != null && revision != null && hasBegun
-                    ? new Verified(Caller.of(user, revision), end == null ? Long.MAX_VALUE : end.getTime())
+                    ? new Verified(
+                            Caller.of(user, revision),
+                            claims.getStringClaim(KEYSPACE),
+                            end == null ? Long.MAX_VALUE : end.getTime())
                     : null;
         } catch (ParseException | JOSEException | RuntimeException malformed) {
             return null;

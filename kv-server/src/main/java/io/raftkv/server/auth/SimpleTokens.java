@@ -50,6 +50,12 @@ final class SimpleTokens implements Tokens {
                 .build();
     }
 
+    /** Each keyspace has its own random key, so they can share the cache. */
+    @Override
+    public Tokens forKeyspace(long clusterId) {
+        return this;
+    }
+
     @Override
     public boolean needKey() {
         return true;

@@ -17,6 +17,13 @@ public interface Tokens {
         };
     }
 
+    /**
+     * The same kind of tokens for a keyspace besides the first. No token is valid in two keyspaces.
+     *
+     * @param clusterId the id by which clients know the keyspace
+     */
+    Tokens forKeyspace(long clusterId);
+
     /** Whether tokens need {@link AuthState#tokenKey()}. */
     boolean needKey();
 

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 record CatalogRules(Catalog catalog) {
 
-    private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
+    static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
     Catalog apply(CatalogChange change) {
         return switch (change.getChangeCase()) {

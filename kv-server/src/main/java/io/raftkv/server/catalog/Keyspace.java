@@ -38,6 +38,11 @@ public record Keyspace(
         replicas = List.copyOf(replicas);
     }
 
+    /** Whether a keyspace can have this name. */
+    public static boolean isName(String text) {
+        return CatalogRules.DNS_LABEL.matcher(text).matches();
+    }
+
     /** The replica with this server id, or null. */
     public @Nullable Assignment replica(long server) {
         return replicas.stream()

@@ -31,4 +31,13 @@ public record ClientLimits(int maxWaitingRequests, int maxOpenStreams, int maxWa
         Flag.requireAtLeastOne("--max-watches", maxWatches);
         Flag.requireAtLeastOne("--max-watches-per-connection", maxWatchesPerConnection);
     }
+
+    /** The limits of each keyspace besides the first: a quarter of the requests and streams that they may have together. */
+    public ClientLimits ofOneKeyspace() {
+        return new ClientLimits(
+                Math.ceilDiv(maxWaitingRequests, 4),
+                Math.ceilDiv(maxOpenStreams, 4),
+                maxWatches,
+                maxWatchesPerConnection);
+    }
 }

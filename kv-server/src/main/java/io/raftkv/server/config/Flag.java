@@ -22,6 +22,8 @@ public record Flag(
     /** What kind of value a flag takes. */
     enum Kind {
         TEXT,
+        /** Texts separated by commas. If the command line repeats the flag, all of its values count. */
+        LIST,
         NUMBER,
         /** A duration such as {@code 1h30m}. In the configuration file, a whole number means nanoseconds, as in etcd. */
         DURATION,
@@ -60,6 +62,10 @@ public record Flag(
 
         Flag text(String name, String placeholder, String defaultValue, String description) {
             return add(new Flag(name, Kind.TEXT, placeholder, defaultValue, withDefault(description, defaultValue)));
+        }
+
+        Flag repeatable(String name, String placeholder, String description) {
+            return add(new Flag(name, Kind.LIST, placeholder, null, description));
         }
 
         Flag number(String name, String placeholder, long defaultValue, String description) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +57,10 @@ final class FlagValues {
                                 .map(similar -> ": did you mean " + similar + "?")
                                 .orElse(""));
             }
+            BinaryOperator<String> repeated =
+                    (earlier, later) -> flag.kind() == Flag.Kind.LIST ? earlier + "," + later : later;
             if (parts.length == 2) {
-                values.put(name, parts[1]);
+                values.merge(name, parts[1], repeated);
                 continue;
             }
             var next = remaining.hasNext() ? arguments.get(remaining.nextIndex()) : null;
@@ -66,7 +69,7 @@ final class FlagValues {
             } else if (next == null || flags.containsKey(next.split("=", 2)[0])) {
                 throw badUsage(name + " needs a value (" + flag.placeholder() + ")");
             } else {
-                values.put(name, remaining.next());
+                values.merge(name, remaining.next(), repeated);
             }
         }
         return values;

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param auth how clients prove their identity, if the cluster requires it
  * @param traceFile receives each step of Raft; null for no trace
  * @param requestLogs which requests are logged as slow, and the audit log
+ * @param keyspaces how this machine carries keyspaces besides the first
  */
 public record ServerConfig(
         String name,
@@ -51,7 +52,8 @@ public record ServerConfig(
         Upkeep upkeep,
         Auth auth,
         @Nullable Path traceFile,
-        RequestLogs requestLogs) {
+        RequestLogs requestLogs,
+        KeyspaceSettings keyspaces) {
 
     /**
      * How clients prove their identity. Whether they must do so is stored in the cluster, and not set by a flag.
@@ -306,7 +308,7 @@ public record ServerConfig(
         public static final Upkeep DEFAULTS = new Upkeep(0, Retention.EVERYTHING, Duration.ZERO, false);
     }
 
-    /** Settings with the default limits for slow requests, and without an audit log. */
+    /** Settings with the default limits for slow requests and for keyspaces, and without an audit log. */
     public ServerConfig(
             String name,
             Path dataDir,
@@ -343,7 +345,8 @@ public record ServerConfig(
                 upkeep,
                 auth,
                 traceFile,
-                RequestLogs.DEFAULTS);
+                RequestLogs.DEFAULTS,
+                KeyspaceSettings.DEFAULTS);
     }
 
     /** Settings with the defaults for upkeep. */
@@ -392,20 +395,23 @@ public record ServerConfig(
         }
         requireReachable("--advertise-client-urls", client);
         requireReachable("--initial-advertise-peer-urls", peer);
-        requireClientScheme(client.listen(), metricsUrls, clientSecurity);
+        requireClientScheme(
+                client.listen(),
+                Stream.concat(metricsUrls.stream(), keyspaces.urls().stream()).toList(),
+                clientSecurity);
         requirePeerScheme("--listen-peer-urls", peer.listen(), peerSecurity);
         requirePeerScheme("--initial-advertise-peer-urls", peer.advertise(), peerSecurity);
         requirePeerScheme(
                 "--initial-cluster",
                 cluster.members().stream().map(InitialMember::peerUrl).toList(),
                 peerSecurity);
-        requireDifferentPorts(client, peer, metricsUrls);
+        requireDifferentPorts(client, peer, metricsUrls, keyspaces.urls());
     }
 
     /** Refuses certificates that no URL uses, because the operator would believe that clients use TLS. */
-    private static void requireClientScheme(List<Url> clientUrls, List<Url> metricsUrls, ClientSecurity security) {
+    private static void requireClientScheme(List<Url> clientUrls, List<Url> otherUrls, ClientSecurity security) {
         boolean hasTls = !(security instanceof ClientSecurity.Plaintext);
-        var secured = Stream.concat(clientUrls.stream(), metricsUrls.stream())
+        var secured = Stream.concat(clientUrls.stream(), otherUrls.stream())
                 .filter(url -> url.scheme() == Url.Scheme.HTTPS)
                 .findFirst();
         if (secured.isPresent() && !hasTls) {
@@ -458,11 +464,12 @@ public record ServerConfig(
         return own;
     }
 
-    private static void requireDifferentPorts(Urls client, Urls peer, List<Url> metricsUrls) {
+    private static void requireDifferentPorts(Urls client, Urls peer, List<Url> metricsUrls, List<Url> keyspaceUrls) {
         var flagOf = new HashMap<Url, String>();
         claim(flagOf, "--listen-client-urls", client.listen());
         claim(flagOf, "--listen-peer-urls", peer.listen());
         claim(flagOf, "--listen-metrics-urls", metricsUrls);
+        claim(flagOf, "--keyspace-urls", keyspaceUrls);
     }
 
     private static void claim(Map<Url, String> flagOf, String flag, List<Url> urls) {

@@ -81,8 +81,11 @@ final class ServerFlags {
             FLAGS.number("--max-txn-ops", "N", 128, "Maximum number of operations in a transaction.");
     private static final Flag MAX_REQUEST_BYTES =
             FLAGS.number("--max-request-bytes", "N", 1572864, "Maximum size of a request, in bytes.");
-    private static final Flag MAX_LEARNERS =
-            FLAGS.number("--max-learners", "N", 1, "Maximum number of learners at the same time.");
+    private static final Flag MAX_LEARNERS = FLAGS.number(
+            "--max-learners",
+            "N",
+            1,
+            "Maximum number of learners at the same time. Raise it to add machines that only carry keyspaces.");
     private static final Flag STRICT_RECONFIG_CHECK = FLAGS.on(
             "--strict-reconfig-check",
             "Refuse to add or remove a member if too few voters would be running afterwards. Without this check, such a"
@@ -101,6 +104,7 @@ final class ServerFlags {
 
     static {
         FLAGS.addAll(UpkeepFlags.FLAGS);
+        FLAGS.addAll(KeyspaceFlags.FLAGS);
     }
 
     private static final Flag AUTH_TOKEN = FLAGS.text(
@@ -244,7 +248,8 @@ final class ServerFlags {
                 new UpkeepFlags(values).upkeep(),
                 auth(),
                 traceFile == null ? null : Path.of(traceFile),
-                new RequestLogFlags(values).requestLogs());
+                new RequestLogFlags(values).requestLogs(),
+                KeyspaceFlags.settings(values));
     }
 
     private ServerConfig.Auth auth() {

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import io.raftkv.server.mvcc.AnswerRoom;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the total memory of responses that are being built or sent. Otherwise a few large reads at the same time could
@@ -21,11 +22,22 @@ public final class AnswerMemory {
     private static final long LARGEST_MESSAGE_BYTES = Integer.MAX_VALUE - (1 << 20);
 
     private final long maxBytes;
+    private final @Nullable AnswerMemory whole;
     private final AtomicLong taken = new AtomicLong();
 
     /** Limits all responses together to {@code maxBytes}. */
     public AnswerMemory(long maxBytes) {
+        this(maxBytes, null);
+    }
+
+    private AnswerMemory(long maxBytes, @Nullable AnswerMemory whole) {
         this.maxBytes = maxBytes;
+        this.whole = whole;
+    }
+
+    /** A lower limit for some of the responses, which also count towards this one. */
+    public AnswerMemory part(long maxPartBytes) {
+        return new AnswerMemory(Math.min(maxPartBytes, maxBytes), this);
     }
 
     /**
@@ -84,8 +96,15 @@ public final class AnswerMemory {
         public synchronized void close() {
             if (!isClosed) {
                 isClosed = true;
-                taken.addAndGet(-Math.max(0, bytes - FREE_BYTES));
+                release(Math.max(0, bytes - FREE_BYTES));
             }
+        }
+    }
+
+    private void release(long bytes) {
+        taken.addAndGet(-bytes);
+        if (whole != null && bytes > 0) {
+            whole.release(bytes);
         }
     }
 
@@ -93,7 +112,7 @@ public final class AnswerMemory {
         if (bytes == 0) {
             return true;
         }
-        if (taken.addAndGet(bytes) <= maxBytes) {
+        if (taken.addAndGet(bytes) <= maxBytes && (whole == null || whole.count(bytes))) {
             return true;
         }
         taken.addAndGet(-bytes);

@@ -10,12 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param address the other end of the connection; null if it has no IP address
  * @param user the user whom the server has recognized; empty if there is none
  * @param certificate the common name of the client's certificate; empty if there is none
+ * @param keyspace the keyspace that the call is for; empty for the first
  */
-public record Client(@Nullable InetSocketAddress address, String user, String certificate) {
+public record Client(@Nullable InetSocketAddress address, String user, String certificate, String keyspace) {
 
-    /** The user, or else the name in the certificate. */
+    /** A client of the first keyspace. */
+    public Client(@Nullable InetSocketAddress address, String user, String certificate) {
+        this(address, user, certificate, "");
+    }
+
+    /** The user, or else the name in the certificate. It follows the keyspace and a slash, except in the first. */
     public String name() {
-        return user.isEmpty() ? certificate : user;
+        var name = user.isEmpty() ? certificate : user;
+        return keyspace.isEmpty() ? name : keyspace + "/" + name;
     }
 
     /** The address with its port; empty if there is none. */

@@ -84,7 +84,9 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
         }
         var method = request.method();
         var uri = request.uri();
-        endpoints.answer(method.name(), uri).thenAccept(answer -> send(context, method, uri, answer));
+        endpoints
+                .answer(method.name(), uri, request.headers())
+                .thenAccept(answer -> send(context, method, uri, answer));
     }
 
     @Override

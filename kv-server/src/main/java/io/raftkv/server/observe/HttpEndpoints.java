@@ -1,10 +1,14 @@
 package io.raftkv.server.observe;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Maps paths to pages. Immutable and safe for use by any thread. */
 public final class HttpEndpoints {
@@ -20,11 +24,48 @@ public final class HttpEndpoints {
     private static final int METHOD_NOT_ALLOWED = 405;
     private static final int INTERNAL_SERVER_ERROR = 500;
 
+    /** The header, and the key of gRPC's metadata, that names a keyspace. */
+    public static final String KEYSPACE_HEADER = "raftkv-keyspace";
+
+    /** The pages that each keyspace has for itself. All others concern the machine. */
+    private static final Pattern OF_KEYSPACE = Pattern.compile("/health|/readyz(/.*)?");
+
+    /** Finds the keyspace for a page. */
+    @FunctionalInterface
+    public interface Keyspaces {
+        /**
+         * The page of the keyspace that a request selects. Must neither block nor fail.
+         *
+         * @param host the header {@code Host}
+         * @param names the values of {@link #KEYSPACE_HEADER}
+         */
+        CompletionStage<HttpAnswer> answer(String uri, @Nullable String host, List<String> names);
+    }
+
     private final Map<String, HttpPage> pages;
+    private final @Nullable Keyspaces keyspaces;
 
     /** The pages by path, such as {@code /health}. */
     public HttpEndpoints(Map<String, HttpPage> pages) {
+        this(pages, null);
+    }
+
+    private HttpEndpoints(Map<String, HttpPage> pages, @Nullable Keyspaces keyspaces) {
         this.pages = Map.copyOf(pages);
+        this.keyspaces = keyspaces;
+    }
+
+    /** The same pages, for a server with several keyspaces. */
+    public HttpEndpoints with(Keyspaces others) {
+        return new HttpEndpoints(pages, others);
+    }
+
+    /** Like {@link #answer(String, String)}, for the keyspace that the headers select. */
+    CompletionStage<HttpAnswer> answer(String method, String uri, HttpHeaders headers) {
+        boolean isRead = method.equals("GET") || method.equals("HEAD");
+        return keyspaces != null && isRead && OF_KEYSPACE.matcher(path(uri)).matches()
+                ? keyspaces.answer(uri, headers.get(HttpHeaderNames.HOST), headers.getAll(KEYSPACE_HEADER))
+                : answer(method, uri);
     }
 
     /**

@@ -5,11 +5,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.server.state.MvccStore;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,23 @@ public record DiskUse(Path dataDir) {
                 "etcd.server.quota.backend",
                 "Size that the store can reach: the quota, or without one its size and the free space of the disk",
                 () -> quotaBytes > 0 ? quotaBytes : store.sizeInBytes() + freeBytes());
+    }
+
+    /** Registers the gauge for the logs and the store of the keyspaces besides the first. */
+    public void registerKeyspaces(MeterRegistry registry) {
+        gauge(
+                registry,
+                "raftkv.keyspaces.disk",
+                "Size of the files of all keyspaces but the first",
+                () -> treeBytes(dataDir.resolve("keyspaces").toFile()));
+    }
+
+    /** Files that are deleted meanwhile count as empty. */
+    private static long treeBytes(File root) {
+        var content = root.listFiles();
+        return content == null
+                ? root.length()
+                : Arrays.stream(content).mapToLong(DiskUse::treeBytes).sum();
     }
 
     private static void gauge(MeterRegistry registry, String name, String description, Supplier<Number> value) {

@@ -3,16 +3,19 @@ package io.raftkv.server.upkeep;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.server.store.rocksdb.RocksStore;
 import java.time.Duration;
+import java.util.Collection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Checks the disk once a second. The store then leaves the remaining space to the log, and if the log itself has filled
  * the disk, it is shortened before anyone has to delete data.
+ *
+ * @param followFreeSpace adapts the store to the free space
+ * @param nodes those whose state is in that store; may be a view that changes
  */
-public record FreeSpaceWatch(RocksStore store, RaftNode<?> node) implements LoopBody {
+public record FreeSpaceWatch(Runnable followFreeSpace, Collection<? extends RaftNode<?>> nodes) implements LoopBody {
 
     private static final Logger LOG = LoggerFactory.getLogger(FreeSpaceWatch.class);
 
@@ -21,9 +24,11 @@ public record FreeSpaceWatch(RocksStore store, RaftNode<?> node) implements Loop
     @Override
     public long run(long now) {
         try {
-            store.followFreeSpace();
-            if (!node.diskShortage().isEmpty()) {
-                node.persist();
+            followFreeSpace.run();
+            for (var node : nodes) {
+                if (!node.diskShortage().isEmpty()) {
+                    node.persist();
+                }
             }
         } catch (StorageException e) {
             LOG.warn(

@@ -1,17 +1,22 @@
 package io.raftkv.server.upkeep;
 
-import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.config.Url;
 import io.raftkv.server.members.PeerClient;
-import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.proto.PeerHashRequest;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
-/** Asks the other members at their peer URLs for the hashes of their keys. */
-public record PeerHashSurvey(RaftNode<?> node, ClusterIdentity identity, PeerClient peers) implements PeerHashes {
+/**
+ * Asks the other members at their peer URLs for the hashes of their keys.
+ *
+ * @param clusterId the id by which clients know the keyspace
+ * @param others the current peer URLs of the other members
+ */
+public record PeerHashSurvey(long clusterId, Supplier<Collection<Url>> others, PeerClient peers) implements PeerHashes {
 
     @Override
     public CompletableFuture<Map<Long, KvHash>> at(long revision) {
@@ -22,12 +27,11 @@ public record PeerHashSurvey(RaftNode<?> node, ClusterIdentity identity, PeerCli
 
     private Map<Long, KvHash> ask(long revision) {
         var question = PeerHashRequest.newBuilder()
-                .setClusterId(identity.clusterId())
+                .setClusterId(clusterId)
                 .setRevision(revision)
                 .build();
         var hashes = new HashMap<Long, KvHash>();
-        var addresses = node.status().configuration().addresses();
-        for (var answer : peers.hashes(PeerUrls.except(identity.memberId(), addresses), question)) {
+        for (var answer : peers.hashes(others.get(), question)) {
             hashes.put(
                     answer.getMemberId(),
                     new KvHash(answer.getHash(), answer.getCompactedRevision(), answer.getRevision()));

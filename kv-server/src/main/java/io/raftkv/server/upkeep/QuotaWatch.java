@@ -29,6 +29,9 @@ public final class QuotaWatch implements LoopBody {
     private final Alarms alarms;
     private final long self;
 
+    /** The limit, for the log. */
+    private final String limit;
+
     /** The last attempt to raise the alarm. */
     private CompletableFuture<?> raising = CompletableFuture.completedFuture(null);
 
@@ -41,6 +44,16 @@ public final class QuotaWatch implements LoopBody {
      * @param self the id of this member
      */
     public QuotaWatch(MvccStore store, SpaceQuota quota, Alarms alarms, long self) {
+        this("--quota-backend-bytes, the cluster", store, quota, alarms, self);
+    }
+
+    /** The same for a keyspace besides the first. */
+    public QuotaWatch(MvccStore store, SpaceQuota quota, Alarms alarms, long self, String keyspace) {
+        this("its quota, the keyspace " + keyspace, store, quota, alarms, self);
+    }
+
+    private QuotaWatch(String limit, MvccStore store, SpaceQuota quota, Alarms alarms, long self) {
+        this.limit = limit;
         this.store = store;
         this.quota = quota;
         this.alarms = alarms;
@@ -76,8 +89,9 @@ public final class QuotaWatch implements LoopBody {
     private void log(@Nullable Object raised, @Nullable Throwable failure) {
         if (failure == null) {
             LOG.warn(
-                    "store has reached --quota-backend-bytes, the cluster refuses puts: compact, defragment all members,"
+                    "store has reached {} refuses puts: compact, defragment all members,"
                             + " then clear the alarm quotaBytes={}",
+                    limit,
                     quota.bytes());
         } else {
             LOG.debug("could not raise the alarm NOSPACE, will try again", failure);

@@ -1,5 +1,6 @@
 package io.raftkv.server.api.json;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -35,6 +36,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
     private final ServerMethodDefinition<Q, A> method;
     private final JsonMessages messages;
     private final Attributes attributes;
+    private final @Nullable String host;
     private final EventLoop thread;
     private final JsonAnswer answer;
     private final AnswerMemory memory;
@@ -50,6 +52,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
     /**
      * Prepares a call.
      *
+     * @param host the header {@code Host}
      * @param thread the connection's
      * @param answer where the response is sent
      * @param memory limits the memory of responses in JSON
@@ -58,6 +61,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
             ServerMethodDefinition<Q, A> method,
             List<Message> requests,
             Attributes attributes,
+            @Nullable String host,
             EventLoop thread,
             JsonAnswer answer,
             AnswerMemory memory) {
@@ -65,6 +69,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
         this.messages = new JsonMessages(method.getMethodDescriptor());
         this.requests = new ArrayDeque<>(requests);
         this.attributes = attributes;
+        this.host = host;
         this.thread = thread;
         this.answer = answer;
         this.memory = memory;
@@ -151,7 +156,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
             answer.fail(status, this::complete);
         } else if (single == null) {
             answer.end(this::complete);
-        } else if (single instanceof Message message && message.getSerializedSize() > LARGE_BYTES) {
+        } else if (sizeOf(single) > LARGE_BYTES) {
             var unused = CompletableFuture.runAsync(() -> sendAll(single)).exceptionally(fault -> {
                 answer.fail(Status.INTERNAL.withDescription("etcdserver: " + fault), this::complete);
                 return null;
@@ -163,7 +168,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
 
     private void sendAll(A single) {
         var room = memory.open();
-        if (single instanceof Message message && !room.take(2L * message.getSerializedSize())) {
+        if (!room.take(2L * sizeOf(single))) {
             answer.fail(TOO_LARGE, this::complete);
             return;
         }
@@ -173,6 +178,10 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
             room.close();
             complete();
         });
+    }
+
+    private static int sizeOf(Object response) {
+        return response instanceof ByteString encoded ? encoded.size() : ((Message) response).getSerializedSize();
     }
 
     /** Called when the client has received the entire response. */
@@ -185,6 +194,11 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
     @Override
     public boolean isCancelled() {
         return isCancelled;
+    }
+
+    @Override
+    public @Nullable String getAuthority() {
+        return host;
     }
 
     @Override

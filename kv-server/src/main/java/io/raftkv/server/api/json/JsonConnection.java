@@ -20,6 +20,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.ReferenceCountUtil;
+import io.raftkv.server.observe.HttpEndpoints;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -149,7 +150,13 @@ public final class JsonConnection extends ChannelDuplexHandler {
             ChannelHandlerContext context,
             JsonAnswer answer) {
         var started = new JsonCall<>(
-                method, requests, attributes(context), context.channel().eventLoop(), answer, methods.memory());
+                method,
+                requests,
+                attributes(context),
+                request.headers().get(HttpHeaderNames.HOST),
+                context.channel().eventLoop(),
+                answer,
+                methods.memory());
         call = started;
         started.start(metadata(request));
     }
@@ -172,6 +179,8 @@ public final class JsonConnection extends ChannelDuplexHandler {
             var name = header.getKey().toLowerCase(Locale.ROOT);
             if (name.contentEquals(HttpHeaderNames.AUTHORIZATION)) {
                 metadata.put(TOKEN, header.getValue());
+            } else if (name.equals(HttpEndpoints.KEYSPACE_HEADER)) {
+                metadata.put(key(name), header.getValue());
             } else if (name.startsWith(METADATA_PREFIX) && !name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
                 metadata.put(key(name.substring(METADATA_PREFIX.length())), header.getValue());
             }

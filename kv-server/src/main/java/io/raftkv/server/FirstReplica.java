@@ -10,9 +10,12 @@ import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.server.api.ClusterService;
+import io.raftkv.server.api.KeyspacesService;
 import io.raftkv.server.api.WaitingPorts;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.keyspace.FirstKeyspace;
+import io.raftkv.server.keyspace.KeyspaceAdmin;
 import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
@@ -24,6 +27,7 @@ import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.members.MemberDirectory;
 import io.raftkv.server.members.MemberIds;
 import io.raftkv.server.members.PeerUrlWatch;
+import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.members.RemovalWatch;
 import io.raftkv.server.members.RetirementWatch;
 import io.raftkv.server.observe.HttpPage;
@@ -50,11 +54,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The keyspace that every cluster has. Its members are the cluster's machines, and it has its own files and threads.
+ * This machine's replica of the keyspace that every cluster has. The members of that keyspace are the cluster's machines,
+ * and it has its own files and threads.
  *
  * <p>{@code <data-dir>/raft} holds the log, {@code <data-dir>/store} the keys and values that result from applying it.
  */
-final class FirstKeyspace {
+final class FirstReplica {
 
     /** The cache is always full. Older entries are rarely needed, and then come from the operating system's cache. */
     private static final long LOG_CACHE_BYTES = 8L << 20;
@@ -83,7 +88,7 @@ final class FirstKeyspace {
      *
      * @param waitingPorts tell clients what the server is waiting for
      */
-    FirstKeyspace(Machine machine, Enrolment enrolment, WaitingPorts waitingPorts, OpenParts parts) {
+    FirstReplica(Machine machine, Enrolment enrolment, WaitingPorts waitingPorts, OpenParts parts) {
         this.machine = machine;
         this.config = machine.config();
         this.identity = machine.identity();
@@ -148,12 +153,8 @@ final class FirstKeyspace {
                 allowance.chores(),
                 "quota",
                 new QuotaWatch(store, opened.quota(), opened.alarms(), identity.memberId()));
-        parts.run(allowance.chores(), "free-space", new FreeSpaceWatch(rocks, node));
-        // Without a majority, a member that has crashed cannot apply its log again. Only its store can be recovered.
-        parts.repeat("store-flush", Duration.ofMinutes(1), Duration.ofMinutes(1), () -> {
-            rocks.flushIfThereIsRoom();
-            return true;
-        });
+        parts.run(allowance.chores(), "free-space", new FreeSpaceWatch(rocks::followFreeSpace, List.of(node)));
+        KeyspaceReplica.flushRegularly(rocks::flushIfThereIsRoom, parts);
         new DiskUse(config.dataDir()).register(allowance.registry(), store, quotaBytes);
         return opened;
     }
@@ -207,14 +208,26 @@ final class FirstKeyspace {
      * @throws StartRefusedException if the flags ask to compare the data with that of the other members, and it differs
      */
     List<BindableService> openServices() {
+        var cluster = new ClusterService(directory, changes, replica.store());
+        var keyspaces = new KeyspacesService(new KeyspaceAdmin(withCatalog()));
         var services = new ClientServices(config, replica, machine.tokens(), parts)
-                .open(List.of(new ClusterService(directory, changes, replica.store())), retirementWatch::isRetiring);
-        var hashes = new PeerHashSurvey(replica.node(), identity, machine.peers());
+                .open(List.of(cluster, keyspaces), retirementWatch::isRetiring);
+        var hashes = new PeerHashSurvey(
+                identity.clusterId(),
+                () -> PeerUrls.except(
+                        identity.memberId(),
+                        replica.node().status().configuration().addresses()),
+                machine.peers());
         var corruptionCheck = replica.checkForCorruption(config, hashes, parts);
         if (config.upkeep().initialCorruptCheck()) {
             InitialCorruptCheck.run(corruptionCheck, replica.requests(), identity);
         }
         return services;
+    }
+
+    /** This replica as the control plane sees it. */
+    FirstKeyspace withCatalog() {
+        return new FirstKeyspace(replica.node(), replica.store(), replica.requests());
     }
 
     KeyspaceReplica replica() {

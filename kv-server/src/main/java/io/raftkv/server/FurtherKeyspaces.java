@@ -1,0 +1,155 @@
+package io.raftkv.server;
+
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.SystemEnvironment;
+import io.raftkv.raft.transport.PeerChannels;
+import io.raftkv.server.api.Forwarder;
+import io.raftkv.server.api.LocalKeyspaces;
+import io.raftkv.server.api.ObservedCalls;
+import io.raftkv.server.api.Routes;
+import io.raftkv.server.api.Whereabouts;
+import io.raftkv.server.keyspace.ControlPlane;
+import io.raftkv.server.keyspace.ControlSettings;
+import io.raftkv.server.keyspace.Launch;
+import io.raftkv.server.kv.AnswerMemory;
+import io.raftkv.server.members.Handover;
+import io.raftkv.server.store.OrderedStore;
+import io.raftkv.server.watch.WatchMemory;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The keyspaces besides the first, as far as they concern this machine: the routes to them, the control plane, and what
+ * their replicas share. Opens no file and keeps no thread while the catalog lists none.
+ */
+final class FurtherKeyspaces {
+
+    /** A backup needs most of this. */
+    private static final long LEAST_ANSWER_BYTES = 32L << 20;
+
+    private static final int MAX_WAITING_PASSWORDS = 50;
+
+    private static final long MAX_WAKE_MILLIS = 500;
+
+    private static final int PROCESSORS = Math.max(2, Runtime.getRuntime().availableProcessors());
+
+    private final Machine machine;
+    private final FirstReplica first;
+    private final LocalKeyspaces local;
+    private final ObservedCalls observer;
+    private final Whereabouts whereabouts;
+    private final Executor readers = ThreadShare.pool("keyspace-read", 2 * PROCESSORS);
+    private final Executor passwords = ThreadShare.pool("keyspace-password", Math.max(1, PROCESSORS / 4));
+    private final AnswerMemory answers = new AnswerMemory(Runtime.getRuntime().maxMemory() / 8);
+    private final WatchMemory watches = new WatchMemory(Runtime.getRuntime().maxMemory() / 16);
+    private final Routes routes;
+    private final HostedReplicas replicas;
+    private final ControlPlane control;
+
+    /**
+     * Begins to follow the catalog. Adds everything that must be closed to {@code parts}.
+     *
+     * @param local is offered the replicas of this machine
+     * @param observer sees the calls of their clients
+     * @throws io.raftkv.raft.storage.StorageException if the data of the replicas exists, but cannot be used
+     */
+    FurtherKeyspaces(
+            Machine machine, FirstReplica first, LocalKeyspaces local, ObservedCalls observer, OpenParts parts) {
+        this.machine = machine;
+        this.first = first;
+        this.local = local;
+        this.observer = observer;
+        var config = machine.config();
+        var settings = config.keyspaces();
+        var catalog = first.withCatalog();
+        this.whereabouts = new Whereabouts(machine.identity(), config.client().advertise(), catalog);
+        if (!settings.domain().isEmpty()) {
+            whereabouts.learnHosts().join();
+            parts.repeat("machine-hosts", Duration.ofSeconds(1), Duration.ofSeconds(1), () -> {
+                whereabouts.learnHosts().join();
+                return true;
+            });
+        }
+        var forwarder = parts.add(new Forwarder(
+                whereabouts,
+                new PeerChannels(config.peerSecurity()),
+                local,
+                this::answersOfOne,
+                config.timers().electionTimeout().multipliedBy(3)));
+        forwarder.register(machine.meters().registry());
+        this.routes = new Routes(settings.domain(), whereabouts, local, forwarder, observer);
+
+        var environment = new SystemEnvironment(
+                        config.name() + "/keyspaces",
+                        first.replica().allowance().environment().disk(), // each replica gets its own instead
+                        machine.transport(),
+                        machine.clock())
+                .withSharedThreads();
+        this.replicas = parts.add(new HostedReplicas(machine, environment, this::open));
+        replicas.openIfExists();
+        this.control = parts.add(ControlPlane.start(
+                environment,
+                catalog,
+                replicas,
+                ControlSettings.DEFAULTS
+                        .withFailureDomain(settings.failureDomain())
+                        .withReplaceAfter(settings.replaceAfter())));
+    }
+
+    private AnswerMemory answersOfOne() {
+        return answers.part(Math.max(answers.maxBytes() / 2, LEAST_ANSWER_BYTES));
+    }
+
+    private RaftNode<?> open(
+            Launch launch, Environment hosted, Environment chores, OrderedStore store, OpenParts parts) {
+        var allowance = new Allowance(
+                hosted,
+                chores,
+                new ThreadShare(readers, PROCESSORS, Integer.MAX_VALUE), // the limit on calls bounds its queue
+                new ThreadShare(passwords, 1, MAX_WAITING_PASSWORDS),
+                answersOfOne(),
+                watches,
+                new CompositeMeterRegistry()); // records nothing; see KeyspaceMeters
+        var replica = new FurtherReplica(machine, whereabouts, launch, store, allowance, parts);
+        parts.add(local.serve(replica.openServices(first.directory()), observer));
+        return replica.node();
+    }
+
+    Routes routes() {
+        return routes;
+    }
+
+    /** Completes exceptionally if the storage that the replicas share has failed. */
+    CompletionStage<Void> failure() {
+        return replicas.failure();
+    }
+
+    /** Stops following the catalog, and transfers all leaderships, including that of the first keyspace, at once. */
+    void handOver() {
+        control.close();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var node : replicas.nodes()) {
+                if (node.status().role() == RoleName.LEADER) {
+                    threads.execute(() -> handOver(node));
+                }
+            }
+            first.handover().run();
+        }
+    }
+
+    /** A read first wakes the node, because a resting one does not know when it has last heard from its followers. */
+    private void handOver(RaftNode<?> node) {
+        var timers = machine.config().timers();
+        node.read()
+                .handle((index, failure) -> index)
+                .completeOnTimeout(0L, MAX_WAKE_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+        new Handover(node, machine.clock(), timers.electionTimeout()).run();
+    }
+}

@@ -1,0 +1,179 @@
+package io.raftkv.server;
+
+import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.host.RaftHost;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.storage.StorageOptions;
+import io.raftkv.server.api.KeyspacesService;
+import io.raftkv.server.api.ReplicasService;
+import io.raftkv.server.api.ServedKeyspace;
+import io.raftkv.server.api.Whereabouts;
+import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.Url;
+import io.raftkv.server.keyspace.Launch;
+import io.raftkv.server.members.MemberAnnouncement;
+import io.raftkv.server.members.MemberDirectory;
+import io.raftkv.server.observe.HttpEndpoints;
+import io.raftkv.server.state.MvccStore;
+import io.raftkv.server.state.StoreLimits;
+import io.raftkv.server.store.OrderedStore;
+import io.raftkv.server.upkeep.KeyspaceMeters;
+import io.raftkv.server.upkeep.PeerHashSurvey;
+import io.raftkv.server.upkeep.QuotaWatch;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * This machine's replica of a keyspace besides the first. A machine may have hundreds, so its caches, windows and log are
+ * small, and it has no thread.
+ */
+final class FurtherReplica {
+
+    /** Together with the cache of the log, about 1 MiB, which stays in use when the keyspace is idle. */
+    private static final StoreLimits STORE_LIMITS =
+            new StoreLimits(StoreLimits.DEFAULTS.recordsPerStep(), 512 << 10, 256 << 10);
+
+    private static final long LOG_CACHE_BYTES = 256 << 10;
+
+    /** All keyspaces share the queue to a peer, so none may fill it. */
+    private static final long MAX_IN_FLIGHT_BYTES = 4 << 20;
+
+    private static final long MAX_APPEND_BYTES = 256 << 10;
+    private static final long MAX_UNCOMMITTED_BYTES = 8 << 20;
+
+    /** The log is shortened when it has grown by this much. */
+    private static final long PERSIST_BYTES = 16 << 20;
+
+    /** The journal is forced in place of these segments, so they need no preallocation. */
+    private static final StorageOptions SEGMENTS = new StorageOptions(4 << 20, 1);
+
+    private static final long MAX_HELD_LOG_BYTES = 256 << 20;
+
+    /** How long the size of the store is watched after a write. Longer than a cleared alarm stays cleared. */
+    private static final long QUOTA_WATCH_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final Machine machine;
+    private final ServerConfig config;
+    private final String name;
+    private final long self;
+    private final long clusterId;
+    private final OpenParts parts;
+    private final Duration requestTimeout;
+    private final KeyspaceReplica replica;
+
+    private long lastApplied = -1;
+    private long watchQuotaUntil;
+
+    /** Starts the node and its upkeep. Adds everything that must be closed to {@code parts}. */
+    FurtherReplica(
+            Machine machine,
+            Whereabouts whereabouts,
+            Launch launch,
+            OrderedStore data,
+            Allowance allowance,
+            OpenParts parts) {
+        this.machine = machine;
+        this.config = machine.config();
+        this.name = launch.keyspace().name();
+        this.self = launch.replica().server();
+        this.clusterId = whereabouts.clusterIdOf(launch.keyspace());
+        this.parts = parts;
+        var nodeConfig = nodeConfig(launch);
+        this.requestTimeout = nodeConfig.requestTimeout();
+        var store = new MvccStore(data, STORE_LIMITS);
+        parts.add(store.compaction());
+        var node = KeyspaceReplica.startNode(nodeConfig, store, allowance, parts);
+        long ownQuota = launch.keyspace().quotaBytes();
+        long quotaBytes = ownQuota > 0 ? ownQuota : config.upkeep().quotaBytes();
+        this.replica = KeyspaceReplica.open(config, clusterId, quotaBytes, node, store, allowance, parts);
+        if (quotaBytes > 0) {
+            watchQuota();
+        }
+        parts.add(machine.discovery().offerHashes(clusterId, self, replica.requests()::hashOnceApplied));
+        replica.checkForCorruption(
+                config, new PeerHashSurvey(clusterId, () -> otherMachines(whereabouts), machine.peers()), parts);
+    }
+
+    private RaftNodeConfig nodeConfig(Launch launch) {
+        var raft = RaftConfig.of(self, launch.configuration())
+                .withWindows(new RaftConfig.Windows(
+                        MAX_APPEND_BYTES,
+                        RaftConfig.Windows.DEFAULTS.maxInflightMessages(),
+                        MAX_IN_FLIGHT_BYTES,
+                        Math.max(MAX_UNCOMMITTED_BYTES, 2L * config.limits().maxRequestBytes()),
+                        LOG_CACHE_BYTES));
+        var usual = RaftNodeConfig.Snapshots.DEFAULTS;
+        return KeyspaceReplica.nodeConfig(
+                        config,
+                        machine.identity().clusterId(),
+                        raft,
+                        config.clientConnections().limits().ofOneKeyspace())
+                .withStorage(SEGMENTS)
+                .withPersistEvery(
+                        new RaftNodeConfig.PersistEvery(config.logKeeping().persistEntries(), PERSIST_BYTES))
+                .withSnapshots(new RaftNodeConfig.Snapshots(
+                        usual.chunkBytes(),
+                        MAX_IN_FLIGHT_BYTES,
+                        usual.bytesPerSecond(),
+                        usual.giveUpAfter(),
+                        MAX_HELD_LOG_BYTES));
+    }
+
+    /** An idle store does not grow, so it is not measured. */
+    private void watchQuota() {
+        var watch = new QuotaWatch(replica.store(), replica.quota(), replica.alarms(), self, name);
+        parts.run(replica.allowance().chores(), "quota", now -> {
+            long applied = replica.store().state().appliedIndex();
+            if (applied != lastApplied) {
+                lastApplied = applied;
+                watchQuotaUntil = now + QUOTA_WATCH_NANOS;
+            }
+            return now < watchQuotaUntil ? watch.run(now) : now + TimeUnit.SECONDS.toNanos(1);
+        });
+    }
+
+    private Collection<Url> otherMachines(Whereabouts whereabouts) {
+        return replica.node().status().configuration().addresses().entrySet().stream()
+                .filter(member -> member.getKey() != self)
+                .flatMap(member -> whereabouts.peerUrlsOf(RaftHost.hostAt(member.getValue())).stream())
+                .toList();
+    }
+
+    RaftNode<?> node() {
+        return replica.node();
+    }
+
+    /**
+     * Opens the services for clients, and tells the keyspace where they are. May be called once.
+     *
+     * @param machines the members of the first keyspace
+     */
+    ServedKeyspace openServices(MemberDirectory machines) {
+        var urls = config.keyspaces().advertisedFor(name, config.client().advertise());
+        var announcement = new MemberAnnouncement(
+                replica.requests(), self, machine.identity().name(), urls);
+        parts.retry("announcement", Duration.ofSeconds(1), announcement::attempt);
+        var members = new MemberDirectory(replica.node(), replica.requests(), Map.of());
+        var services = new ClientServices(config, replica, machine.tokens().forKeyspace(clusterId), parts)
+                .open(
+                        List.of(
+                                new ReplicasService(name, members, machines, replica.store()),
+                                KeyspacesService.of(name)),
+                        () -> false);
+        var calls = new LongAdder();
+        parts.add(new KeyspaceMeters(
+                machine.meters().registry(), name, replica.node(), replica.store(), replica.quota(), calls));
+        return new ServedKeyspace(
+                name,
+                clusterId,
+                replica.node()::status,
+                services,
+                new HttpEndpoints(replica.healthPages(requestTimeout)),
+                calls);
+    }
+}

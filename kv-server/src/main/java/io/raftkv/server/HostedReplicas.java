@@ -1,0 +1,228 @@
+package io.raftkv.server;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.raft.host.HostConfig;
+import io.raftkv.raft.host.RaftHost;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.keyspace.Launch;
+import io.raftkv.server.keyspace.LocalReplicas;
+import io.raftkv.server.store.OrderedStore;
+import io.raftkv.server.store.rocksdb.SharedRocks;
+import io.raftkv.server.upkeep.DiskUse;
+import io.raftkv.server.upkeep.FreeSpaceWatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This machine's replicas of the keyspaces besides the first. {@code <data-dir>/keyspaces/raft} holds their logs and the
+ * journal, {@code <data-dir>/keyspaces/store} their keys and values. Both are created with the first replica.
+ *
+ * <p>Only one thread at a time may change the replicas.
+ */
+final class HostedReplicas implements LocalReplicas, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HostedReplicas.class);
+
+    /** Starts the parts of a replica. */
+    @FunctionalInterface
+    interface Opener {
+        /**
+         * Returns the node, and adds everything that must be closed to {@code parts}.
+         *
+         * @param hosted the environment for the node
+         * @param chores the environment for regular checks
+         */
+        RaftNode<?> open(Launch launch, Environment hosted, Environment chores, OrderedStore store, OpenParts parts);
+    }
+
+    /** What the replicas share, and the parts that {@link #close} closes after them. */
+    private record Shared(RaftHost host, SharedRocks rocks, SharedChores chores, OpenParts parts) {}
+
+    private final Machine machine;
+    private final Environment environment;
+    private final Opener opener;
+    private final Path directory;
+    private final Map<Replica, OpenParts> running = new HashMap<>();
+    private final Map<Replica, RaftNode<?>> nodes = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> failure = new CompletableFuture<>();
+    private @Nullable Shared shared;
+
+    /**
+     * Opens nothing yet.
+     *
+     * @param environment its loops share their threads
+     */
+    HostedReplicas(Machine machine, Environment environment, Opener opener) {
+        this.machine = machine;
+        this.environment = environment;
+        this.opener = opener;
+        this.directory = machine.config().dataDir().resolve("keyspaces");
+    }
+
+    /**
+     * Recovers the shared storage, if this machine has ever had a replica.
+     *
+     * @throws StorageException if it cannot be used
+     */
+    void openIfExists() {
+        if (Files.exists(directory)) {
+            open();
+        }
+    }
+
+    private Shared open() {
+        if (shared == null) {
+            var parts = new OpenParts();
+            try {
+                shared = open(parts);
+            } catch (RuntimeException | Error e) {
+                parts.close();
+                throw e;
+            }
+        }
+        return shared;
+    }
+
+    private Shared open(OpenParts parts) {
+        var timers = machine.config().timers();
+        var config = HostConfig.of(
+                        machine.identity().clusterId(), machine.identity().memberId())
+                .withTimers(timers.electionTimeout(), timers.heartbeatInterval());
+        var rocks = parts.add(SharedRocks.open(directory.resolve("store")));
+        var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
+        var unused = host.failure().whenComplete((none, cause) -> fail(cause));
+        var chores = parts.add(new SharedChores(environment));
+        parts.run(environment, "free-space", new FreeSpaceWatch(rocks::followFreeSpace, nodes.values()));
+        KeyspaceReplica.flushRegularly(rocks::flushIfThereIsRoom, parts);
+        new DiskUse(machine.config().dataDir())
+                .registerKeyspaces(machine.meters().registry());
+        return new Shared(host, rocks, chores, parts);
+    }
+
+    private void fail(Throwable failed) {
+        var cause = RaftNode.causeOf(failed);
+        if (!failure.isDone()) {
+            LOG.error(
+                    "the storage of the keyspaces failed; fix the cause, then restart this server. cause={}",
+                    cause.getMessage());
+            failure.completeExceptionally(cause);
+        }
+    }
+
+    @Override
+    public List<Replica> list() {
+        return shared == null ? List.of() : shared.host().replicas();
+    }
+
+    @Override
+    public boolean has(Replica replica) {
+        return shared != null
+                && shared.host().has(replica)
+                && shared.rocks().ids().contains(replica.server());
+    }
+
+    /** The store is created last and deleted first, so {@link #list} finds every replica by its directory. */
+    @Override
+    public void create(Replica replica) {
+        var storage = open();
+        storage.host().create(replica);
+        try (var store = storage.rocks().store(replica.server())) {
+            store.flush();
+        }
+    }
+
+    @Override
+    public RaftNode<?> start(Launch launch) {
+        var storage = open();
+        var replica = launch.replica();
+        var parts = new OpenParts();
+        try {
+            var hosted = launch.environment(storage.host().environmentOf(replica));
+            var store = parts.add(storage.rocks().store(replica.server()));
+            var node = opener.open(launch, hosted, storage.chores(), store, parts);
+            var unused = node.failure().whenComplete((none, cause) -> {
+                if (isOfTheDisk(RaftNode.causeOf(cause))) {
+                    fail(cause);
+                }
+            });
+            running.put(replica, parts);
+            nodes.put(replica, node);
+            return node;
+        } catch (RuntimeException | Error e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    /** Whether the file system or RocksDB has reported an error. Wrong contents concern only one replica. */
+    private static boolean isOfTheDisk(Throwable failure) {
+        return failure instanceof StorageException
+                && failure.getCause() != null
+                && !(failure.getCause() instanceof InvalidProtocolBufferException);
+    }
+
+    @Override
+    public void stop(Replica replica) {
+        nodes.remove(replica);
+        var parts = running.remove(replica);
+        if (parts != null) {
+            parts.close();
+        }
+    }
+
+    @Override
+    public void delete(Replica replica) {
+        if (shared != null) {
+            shared.rocks().delete(replica.server());
+            shared.host().delete(replica);
+        }
+    }
+
+    @Override
+    public long roomBytes() {
+        try {
+            return NioDisk.usableBytes(machine.config().dataDir());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The nodes that have been started and not stopped. Any thread may call it. */
+    Collection<RaftNode<?>> nodes() {
+        return nodes.values();
+    }
+
+    /** Completes exceptionally if the journal or the disk has failed. The process should then end. */
+    CompletionStage<Void> failure() {
+        return failure;
+    }
+
+    /** Stops all replicas at the same time, because each waits for the disk. */
+    @Override
+    public void close() {
+        nodes.clear();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            running.values().forEach(parts -> threads.execute(parts::close));
+        }
+        if (shared != null) {
+            shared.parts().close();
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package io.raftkv.server.api;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Attributes;
+import io.grpc.BindableService;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.server.proto.CallOrigin;
+import io.raftkv.server.proto.ForwardingGrpc;
+import io.raftkv.server.proto.PageAnswer;
+import io.raftkv.server.proto.PageRequest;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes the calls that other machines {@linkplain Forwarder forward}. It runs on the peer port, so it believes what
+ * they say about the client. It never forwards a call again, and never leads to the first keyspace.
+ *
+ * <p>The threads of the peer port also carry heartbeats, so calls are parsed and started on other threads.
+ */
+public final class ForwardingService implements BindableService {
+
+    static final MethodDescriptor<ByteString, ByteString> CALL = ForwardingGrpc.getCallMethod().toBuilder(
+                    EncodedMessage.Marshaller.INSTANCE, EncodedMessage.Marshaller.INSTANCE)
+            .build();
+
+    static final Metadata.Key<CallOrigin> ORIGIN =
+            Metadata.Key.of("raftkv-call-bin", ProtoUtils.metadataMarshaller(CallOrigin.getDefaultInstance()));
+
+    /** The trailer that distinguishes the status of a keyspace from that of a broken connection. */
+    static final Metadata.Key<String> VERDICT = Metadata.Key.of("raftkv-forwarding", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Nothing was executed, so the call can be sent to another machine. */
+    static final String DECLINED = "declined";
+
+    private static final String ANSWERED = "answered";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardingService.class);
+
+    private static final Status NOT_HERE =
+            Status.UNAVAILABLE.withDescription("this machine has no replica of the keyspace that knows a leader");
+
+    private final LocalKeyspaces local;
+    private final List<Executor> threads;
+    private final AtomicInteger turn = new AtomicInteger();
+
+    /**
+     * Serves the replicas of this machine.
+     *
+     * @param newThread creates an executor that runs one task at a time, in order
+     */
+    public ForwardingService(LocalKeyspaces local, Supplier<Executor> newThread) {
+        this.local = local;
+        this.threads = Stream.generate(newThread)
+                .limit(Math.max(1, Runtime.getRuntime().availableProcessors() / 2))
+                .toList();
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(ForwardingGrpc.SERVICE_NAME)
+                .addMethod(CALL, this::call)
+                .addMethod(ForwardingGrpc.getPageMethod(), ServerCalls.asyncUnaryCall(this::page))
+                .build();
+    }
+
+    private void page(PageRequest request, StreamObserver<PageAnswer> observer) {
+        var entrance = local.findForPeer(request.getClusterId());
+        if (entrance == null) {
+            observer.onError(NOT_HERE.asRuntimeException());
+            return;
+        }
+        Answers.send(
+                entrance.keyspace().pages().answer("GET", request.getUri()).toCompletableFuture(),
+                page -> PageAnswer.newBuilder()
+                        .setStatus(page.status())
+                        .setContentType(page.contentType())
+                        .setBody(page.body())
+                        .build(),
+                observer);
+    }
+
+    private ServerCall.Listener<ByteString> call(ServerCall<ByteString, ByteString> peer, Metadata headers) {
+        var origin = Objects.requireNonNullElse(headers.get(ORIGIN), CallOrigin.getDefaultInstance());
+        var entrance = local.findForPeer(origin.getClusterId());
+        if (entrance == null) {
+            peer.close(NOT_HERE, verdict(DECLINED));
+            return new ServerCall.Listener<>() {};
+        }
+        var method = entrance.methods().get(origin.getMethod());
+        if (method == null) {
+            peer.close(LocalKeyspaces.missing(origin.getMethod()), verdict(ANSWERED));
+            return new ServerCall.Listener<>() {};
+        }
+        var thread = threads.get(Math.floorMod(turn.getAndIncrement(), threads.size()));
+        return new Unwrapped<>(peer, method.getMethodDescriptor(), attributesOf(origin), thread)
+                .start(entrance, headers);
+    }
+
+    private static Metadata verdict(String verdict) {
+        var trailers = new Metadata();
+        trailers.put(VERDICT, verdict);
+        return trailers;
+    }
+
+    /** Those of the client's connection. The certificate of the machine that forwards must not identify a user. */
+    private static Attributes attributesOf(CallOrigin origin) {
+        var attributes = Attributes.newBuilder().set(CommonName.FORWARDED, origin.getCertificate());
+        try {
+            var address = InetAddress.getByAddress(origin.getAddress().toByteArray());
+            attributes.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, new InetSocketAddress(address, origin.getPort()));
+        } catch (UnknownHostException | IllegalArgumentException none) {
+            LOG.debug("a forwarded call has no valid address of its client", none);
+        }
+        return attributes.build();
+    }
+
+    /** A forwarded call, as the service sees it. */
+    private static final class Unwrapped<Q, A> extends ServerCall<Q, A> {
+        private final ServerCall<ByteString, ByteString> peer;
+        private final MethodDescriptor<Q, A> method;
+        private final Attributes attributes;
+        private final Executor thread;
+
+        /** Used only on the thread. */
+        private Listener<Q> service = new Listener<>() {};
+
+        private boolean hasHeaders;
+        private boolean isClosed;
+
+        Unwrapped(
+                ServerCall<ByteString, ByteString> peer,
+                MethodDescriptor<Q, A> method,
+                Attributes attributes,
+                Executor thread) {
+            this.peer = peer;
+            this.method = method;
+            this.attributes = attributes;
+            this.thread = thread;
+        }
+
+        Listener<ByteString> start(LocalKeyspaces.Entrance entrance, Metadata headers) {
+            if (!method.getType().clientSendsOneMessage()) {
+                sendHeaders(new Metadata()); // the other machine reads further requests only after this
+            }
+            tell(() -> service = entrance.start(this, headers));
+            return new Listener<>() {
+                @Override
+                public void onMessage(ByteString request) {
+                    tell(() -> service.onMessage(method.parseRequest(request.newInput())));
+                }
+
+                @Override
+                public void onHalfClose() {
+                    tell(() -> service.onHalfClose());
+                }
+
+                @Override
+                public void onReady() {
+                    tell(() -> service.onReady());
+                }
+
+                @Override
+                public void onCancel() {
+                    tell(() -> service.onCancel());
+                }
+
+                @Override
+                public void onComplete() {
+                    tell(() -> service.onComplete());
+                }
+            };
+        }
+
+        private void tell(Runnable event) {
+            thread.execute(() -> {
+                try {
+                    event.run();
+                } catch (RuntimeException | Error fault) {
+                    close(Answers.statusOf(fault), new Metadata());
+                }
+            });
+        }
+
+        @Override
+        public void request(int messages) {
+            peer.request(messages);
+        }
+
+        @Override
+        public synchronized void sendHeaders(Metadata headers) {
+            if (!hasHeaders && !isClosed) {
+                hasHeaders = true;
+                peer.sendHeaders(headers);
+            }
+        }
+
+        @Override
+        public synchronized void sendMessage(A message) {
+            if (!isClosed) {
+                peer.sendMessage(EncodedMessage.bytesOf(message));
+            }
+        }
+
+        @Override
+        public synchronized void close(Status status, Metadata trailers) {
+            if (!isClosed) {
+                isClosed = true;
+                peer.close(status, verdict(ANSWERED));
+            }
+        }
+
+        @Override
+        public boolean isReady() {
+            return peer.isReady();
+        }
+
+        @Override
+        public void setOnReadyThreshold(int bytes) {
+            peer.setOnReadyThreshold(bytes);
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return peer.isCancelled();
+        }
+
+        @Override
+        public Attributes getAttributes() {
+            return attributes;
+        }
+
+        @Override
+        public MethodDescriptor<Q, A> getMethodDescriptor() {
+            return method;
+        }
+    }
+}

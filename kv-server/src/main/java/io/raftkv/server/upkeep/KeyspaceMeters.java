@@ -1,0 +1,76 @@
+package io.raftkv.server.upkeep;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.BaseUnits;
+import io.raftkv.client.proto.etcdserverpb.AlarmType;
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.kv.SpaceQuota;
+import io.raftkv.server.state.MvccStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/**
+ * The few meters of this machine's replica of a keyspace besides the first, with the label {@code keyspace}. They cost
+ * nothing until they are read.
+ */
+public final class KeyspaceMeters implements AutoCloseable {
+
+    private static final String LABEL = "keyspace";
+
+    private final MeterRegistry registry;
+    private final List<Meter> meters = new ArrayList<>();
+
+    /**
+     * Registers the meters.
+     *
+     * @param calls counts the calls that the replica has received
+     */
+    public KeyspaceMeters(
+            MeterRegistry registry,
+            String keyspace,
+            RaftNode<?> node,
+            MvccStore store,
+            SpaceQuota quota,
+            LongAdder calls) {
+        this.registry = registry;
+        var gauges = new ArrayList<>(List.of(
+                gauge(
+                        "has.leader",
+                        "1 if the replica knows a leader",
+                        () -> node.status().leader() == 0 ? 0 : 1),
+                gauge("is.leader", "1 if the replica leads", () -> node.status().role() == RoleName.LEADER ? 1 : 0),
+                gauge("db", "Size of the replica's store", store::sizeInBytes).baseUnit(BaseUnits.BYTES)));
+        if (quota.bytes() > 0) {
+            gauges.add(gauge("quota", "Size of the store at which puts are refused", quota::bytes)
+                    .baseUnit(BaseUnits.BYTES));
+        }
+        for (var kind : List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)) {
+            gauges.add(gauge(
+                            "alarms",
+                            "Replicas with an active alarm of this kind",
+                            () -> store.alarms().list(kind.getNumber()).size())
+                    .tag("alarm", kind.name()));
+        }
+        gauges.forEach(gauge -> meters.add(gauge.tag(LABEL, keyspace).register(registry)));
+        meters.add(FunctionCounter.builder("raftkv.keyspace.requests", calls, LongAdder::sum)
+                .description("Calls that the replica has received, directly or through other machines")
+                .tag(LABEL, keyspace)
+                .register(registry));
+    }
+
+    private static Gauge.Builder<Supplier<Number>> gauge(String name, String description, Supplier<Number> value) {
+        return Gauge.builder("raftkv.keyspace." + name, value).description(description);
+    }
+
+    /** Removes the meters. */
+    @Override
+    public void close() {
+        meters.forEach(registry::remove);
+    }
+}

@@ -1,0 +1,392 @@
+package io.raftkv.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptors;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
+import io.raftkv.client.Credentials;
+import io.raftkv.client.KeyspaceList;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
+import io.raftkv.client.KvException;
+import io.raftkv.client.Member;
+import io.raftkv.client.Watch;
+import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
+import io.raftkv.client.proto.etcdserverpb.AuthenticateRequest;
+import io.raftkv.client.proto.etcdserverpb.KVGrpc;
+import io.raftkv.client.proto.etcdserverpb.RangeRequest;
+import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
+import io.raftkv.client.proto.etcdserverpb.WatchRequest;
+import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.server.TestServers.Place;
+import io.raftkv.server.config.ServerCommand;
+import io.raftkv.server.process.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three servers in this JVM with the keyspaces {@code events}, which one of them must forward, and {@code small}. The
+ * tests tell one story, because a cluster for each would take too long.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class KeyspacesIT {
+
+    private static final RangeRequest KEY =
+            RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+
+    private final List<Place> places =
+            Stream.of("n1", "n2", "n3").map(TestServers::place).toList();
+
+    /** For each place, the port of {@code events}, which uses TLS. */
+    private final List<Integer> ownPorts = FreePorts.pick(3);
+
+    private final List<AutoCloseable> clients = new ArrayList<>();
+    private List<KvServer> servers = List.of();
+    private Path directory;
+    private KvClient first;
+
+    @BeforeAll
+    void startCluster(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        var root = SelfSigned.create("CN=root", List.of("127.0.0.1"), Duration.ofDays(1));
+        root.write(directory.resolve("cert"), directory.resolve("key"));
+        Files.writeString(directory.resolve("secret"), "s".repeat(32));
+        startServers();
+        first = client("default", places);
+        first.put("key", "first");
+        assertThat(directory.resolve("n1/keyspaces")).doesNotExist();
+        first.keyspaces().add("events", 2, 0);
+        first.keyspaces().add("small", 3, 100_000);
+        awaitReady("events");
+        awaitReady("small");
+    }
+
+    @AfterAll
+    void stopCluster() throws Exception {
+        for (var client : clients) {
+            client.close();
+        }
+        servers.parallelStream().forEach(KvServer::close);
+    }
+
+    @Test
+    @Order(1)
+    void eachKeyspaceHasItsOwnKeysRevisionsAndId() {
+        var inEvents = client("events", places).put("key", "events").header();
+        var inSmall = client("small", places).put("key", "small").header();
+        var inFirst = first.get("key").header();
+
+        assertThat(List.of(inFirst, inEvents, inSmall))
+                .allMatch(header -> header.revision() == 2)
+                .map(header -> header.clusterId())
+                .doesNotHaveDuplicates();
+        for (var place : places) {
+            assertThat(read(channel(place, "kv.example"))).isEqualTo("first");
+            assertThat(read(channel(place, "Events.KV.example.:2379"))).isEqualTo("events");
+            assertThat(read(with("raftkv-keyspace", "small", channel(place, "etcd-0.etcd.svc"))))
+                    .isEqualTo("small");
+            assertThat(read(ownPort(place))).isEqualTo("events");
+        }
+    }
+
+    @Test
+    @Order(2)
+    void unknownAndContradictoryNamesAreRefused() throws IOException {
+        var place = places.getFirst();
+        assertThatThrownBy(() -> read(channel(place, "nope.kv.example")))
+                .hasMessageStartingWith("NOT_FOUND: there is no keyspace 'nope'");
+        assertThatThrownBy(() -> read(with("raftkv-keyspace", "default", ownPort(place))))
+                .hasMessageStartingWith("INVALID_ARGUMENT: the request selects both");
+        assertThat(http(place, "GET /health", "nope.kv.example", "")).startsWith("HTTP/1.1 404");
+    }
+
+    @Test
+    @Order(3)
+    void machineWithoutAReplicaForwardsWatchesJsonAndHealth() throws Exception {
+        var without = withoutEvents();
+        var client = client("events", List.of(without));
+        try (var watcher = client.watch(Watch.of("large"))) {
+            // More than the windows of the connections hold.
+            var value = "x".repeat(1 << 20);
+            for (int i = 0; i < 6; i++) {
+                client.put("large", value);
+            }
+            for (int seen = 0; seen < 6; ) {
+                seen += watcher.next().events().size();
+            }
+        }
+        assertThat(http(without, "POST /v3/kv/range", "events.kv.example", "{\"key\":\"a2V5\"}"))
+                .contains("\"value\":\"ZXZlbnRz\"");
+        assertThat(http(without, "GET /health", "events.kv.example", "")).contains("\"health\":\"true\"");
+        assertThat(Scrape.of(without).sum("raftkv_keyspaces_forwarded_total")).isPositive();
+    }
+
+    @Test
+    @Order(4)
+    void membersAreTheReplicasWithUrlsOfTheSameKeyspace() {
+        var client = client("events", places);
+        await().untilAsserted(() -> assertThat(client.memberList().members())
+                .hasSize(2)
+                .allSatisfy(member -> assertThat(member.clientUrls())
+                        .containsExactly("https://127.0.0.1:" + ownPorts.get(places.indexOf(named(member.name()))))));
+        assertThatThrownBy(() -> client.memberAdd(List.of("http://127.0.0.1:1"), Member.Role.LEARNER))
+                .hasMessageContaining("kvctl keyspace move");
+    }
+
+    @Test
+    @Order(5)
+    void fullKeyspaceLeavesTheOthersWritable() throws IOException {
+        var small = client("small", places);
+        assertThatThrownBy(() -> small.put("large", "x".repeat(200_000))).hasMessageContaining("space exceeded");
+
+        assertThat(small.alarmList().alarms()).isNotEmpty();
+        assertThat(client("events", places).put("other", "fits").header().revision())
+                .isGreaterThan(2);
+        assertThat(first.alarmList().alarms()).isEmpty();
+        var place = places.getFirst();
+        await().until(() -> Scrape.of(place).sum("raftkv_keyspace_alarms", "keyspace=\"small\"") > 0);
+        assertThat(http(place, "GET /health", "small.kv.example", "")).contains("NOSPACE");
+        assertThat(http(place, "GET /health", "localhost", "")).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    @Order(6)
+    void moveLosesNoWriteAndEndsTheStreamsOfTheOldReplica() throws Exception {
+        var to = withoutEvents();
+        var from =
+                named(first.keyspaces().status("events").keyspaces().getFirst().leader());
+        var stream = WatchGrpc.newBlockingV2Stub(channel(from, "events.kv.example"))
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .watch();
+        var create = WatchRequest.newBuilder();
+        create.getCreateRequestBuilder().setKey(KEY.getKey());
+        stream.write(create.build());
+        assertThat(stream.read().getCreated()).isTrue();
+        var writer = KvClient.withSession(config("events", List.of(from)));
+        clients.add(writer);
+        long before = writer.put("count", "").header().revision();
+        var isMoved = new AtomicBoolean();
+        var writes = CompletableFuture.supplyAsync(() -> {
+            int count = 0;
+            for (; !isMoved.get(); count++) {
+                writer.put("count", "");
+            }
+            return count;
+        });
+
+        first.keyspaces().move("events", from.name(), to.name());
+        assertThatThrownBy(stream::read)
+                .isInstanceOfSatisfying(
+                        StatusException.class,
+                        ended -> assertThat(ended.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
+        isMoved.set(true);
+
+        int count = writes.join();
+        assertThat(writer.get("count").header().revision()).isEqualTo(before + count);
+        await().until(() -> withoutEvents().equals(from));
+        assertThat(Scrape.of(from).values("raftkv_keyspace_db_bytes", "keyspace=\"events\""))
+                .isEmpty();
+    }
+
+    @Test
+    @Order(7)
+    void userAndTokenBelongToOneKeyspace() {
+        var without = withoutEvents();
+        requireRoot(client("events", places));
+        assertThat(read(channel(without, "small.kv.example"))).isEqualTo("small");
+        requireRoot(first);
+        var events = channel(without, "events.kv.example");
+        var login = AuthenticateRequest.newBuilder()
+                .setName("root")
+                .setPassword("secret")
+                .build();
+        var token = AuthGrpc.newBlockingStub(events).authenticate(login).getToken();
+        var tokenOfFirst = AuthGrpc.newBlockingStub(channel(without, "localhost"))
+                .authenticate(login)
+                .getToken();
+
+        assertThat(read(with("token", token, events))).isEqualTo("events");
+        assertThat(read(ownPort(without))).as("with the certificate of root").isEqualTo("events");
+        assertThatThrownBy(() -> read(events)).hasMessageContaining("user name is empty");
+        assertThatThrownBy(() -> read(with("token", tokenOfFirst, events))).hasMessageContaining("invalid auth token");
+        assertThatThrownBy(() -> read(with("token", token, channel(without, "localhost"))))
+                .hasMessageContaining("invalid auth token");
+    }
+
+    @Test
+    @Order(8)
+    void keyspacesSurviveARestartAndTheAuditLogNamesThem() {
+        servers.parallelStream().forEach(KvServer::close);
+        assertThat(directory.resolve("n1.audit")).content().contains("\"keyspace\":\"small\"");
+        startServers();
+
+        for (var place : places) {
+            var events = ownPort(place);
+            await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                    .until(() -> read(events).equals("events"));
+            assertThat(read(channel(place, "small.kv.example"))).isEqualTo("small");
+        }
+    }
+
+    private void startServers() {
+        var starts = places.stream()
+                .map(place -> CompletableFuture.supplyAsync(
+                        () -> start(place), task -> Thread.ofPlatform().daemon().start(task)))
+                .toList();
+        servers = starts.stream().map(CompletableFuture::join).toList();
+    }
+
+    private KvServer start(Place place) {
+        var flags = List.of(
+                "--name=" + place.name(),
+                "--data-dir=" + directory.resolve(place.name()),
+                "--listen-client-urls=" + place.clientUrl(),
+                "--listen-peer-urls=" + place.peerUrl(),
+                "--initial-cluster="
+                        + places.stream().map(each -> each.entry().toString()).collect(Collectors.joining(",")),
+                "--heartbeat-interval=50",
+                "--election-timeout=500",
+                "--keyspace-domain=kv.example",
+                "--keyspace-urls=events=https://127.0.0.1:" + ownPorts.get(places.indexOf(place)),
+                "--cert-file=" + directory.resolve("cert"),
+                "--key-file=" + directory.resolve("key"),
+                "--trusted-ca-file=" + directory.resolve("cert"),
+                "--client-cert-auth",
+                "--bcrypt-cost=4",
+                "--auth-token=jwt,sign-method=HS256,priv-key=" + directory.resolve("secret"),
+                "--audit-log-path=" + directory.resolve(place.name() + ".audit"),
+                "--audit-log-methods=all");
+        return KvServer.start(ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
+                .orElseThrow());
+    }
+
+    private void awaitReady(String keyspace) {
+        await().ignoreExceptionsInstanceOf(KvException.class)
+                .until(() -> first.keyspaces()
+                                .status(keyspace)
+                                .keyspaces()
+                                .getFirst()
+                                .condition()
+                        == KeyspaceList.Condition.READY);
+    }
+
+    private Place withoutEvents() {
+        var machines = first.keyspaces().status("events").keyspaces().getFirst().replicas().stream()
+                .map(KeyspaceList.Replica::machine)
+                .toList();
+        return places.stream()
+                .filter(place -> !machines.contains(place.name()))
+                .findFirst()
+                .orElse(named(machines.getLast()));
+    }
+
+    private Place named(String name) {
+        return places.stream()
+                .filter(place -> place.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void requireRoot(KvClient client) {
+        client.auth().addUser(new Credentials("root", "secret"));
+        client.auth().addRole("root");
+        client.auth().grantRole("root", "root");
+        client.auth().enable();
+    }
+
+    private static KvClientConfig config(String keyspace, List<Place> at) {
+        return KvClientConfig.of(at.stream().map(Place::endpoint).toList())
+                .requestTimeout(Duration.ofSeconds(30))
+                .withKeyspace(keyspace);
+    }
+
+    private KvClient client(String keyspace, List<Place> at) {
+        var client = new KvClient(config(keyspace, at));
+        clients.add(client);
+        return client;
+    }
+
+    private Channel channel(Place place, String authority) {
+        return open(place.clientUrl().port(), InsecureChannelCredentials.create(), authority);
+    }
+
+    private Channel ownPort(Place place) {
+        try {
+            var certificate = directory.resolve("cert").toFile();
+            var tls = TlsChannelCredentials.newBuilder()
+                    .keyManager(certificate, directory.resolve("key").toFile())
+                    .trustManager(certificate);
+            return open(ownPorts.get(places.indexOf(place)), tls.build(), "127.0.0.1");
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private Channel open(int port, ChannelCredentials credentials, String authority) {
+        ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, credentials)
+                .overrideAuthority(authority)
+                .build();
+        clients.add(channel::shutdownNow);
+        return channel;
+    }
+
+    private static Channel with(String header, String value, Channel channel) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value);
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private static String read(Channel channel) {
+        return KVGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .range(KEY)
+                .getKvs(0)
+                .getValue()
+                .toStringUtf8();
+    }
+
+    /** Java's clients do not let their callers choose the header Host. */
+    private static String http(Place place, String request, String host, String body) throws IOException {
+        try (var socket = new Socket("127.0.0.1", place.clientUrl().port())) {
+            var head = "%s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Length: %d\r\n\r\n";
+            socket.getOutputStream().write((head.formatted(request, host, body.length()) + body).getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+}
