@@ -1,5 +1,6 @@
 package io.raftkv.server.api;
 
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -114,10 +115,22 @@ public final class Routes {
             });
         }
         var here = here(keyspace);
+        var named = names == null ? call : repeating(name, call);
         return here != null
-                ? here.start(call, headers)
+                ? here.start(named, headers)
                 : local.calls()
-                        .interceptCall(call, headers, (open, same) -> forwarder.forward(keyspace, open, headers));
+                        .interceptCall(named, headers, (open, same) -> forwarder.forward(keyspace, open, headers));
+    }
+
+    /** Repeats the name in the response's headers. A server without keyspaces would not, so the client can tell. */
+    private static <Q, A> ServerCall<Q, A> repeating(String name, ServerCall<Q, A> call) {
+        return new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendHeaders(Metadata headers) {
+                headers.put(NAME, name);
+                super.sendHeaders(headers);
+            }
+        };
     }
 
     private static @Nullable String authorityOf(ServerCall<?, ?> call, Metadata headers) {
