@@ -115,7 +115,7 @@ public final class FlagDefaults {
             return null;
         }
         return switch (flag.kind()) {
-            case TEXT -> setting.text();
+            case TEXT, LIST -> setting.text();
             case NUMBER, SWITCH -> setting.data();
             case DURATION -> duration(flag, setting);
         };

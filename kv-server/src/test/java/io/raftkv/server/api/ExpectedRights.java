@@ -56,8 +56,15 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
+import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.DrainMachineRequest;
+import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
+import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
+import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
+import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SessionGrpc;
+import io.raftkv.client.proto.raftkv.WhichKeyspaceRequest;
 import io.raftkv.client.proto.v3electionpb.CampaignRequest;
 import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
 import io.raftkv.client.proto.v3electionpb.LeaderKey;
@@ -132,6 +139,12 @@ final class ExpectedRights {
                         LeaseGrpc.getLeaseRevokeMethod(),
                         LeaseRevokeRequest.newBuilder().setID(LEASE).build(),
                         "---y-y"),
+                new Row(KeyspacesGrpc.getWhichMethod(), WhichKeyspaceRequest.getDefaultInstance(), "yyyyyy"),
+                new Row(KeyspacesGrpc.getAddMethod(), AddKeyspaceRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getRemoveMethod(), RemoveKeyspaceRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getMoveMethod(), MoveKeyspaceRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getDrainMethod(), DrainMachineRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getStatusMethod(), KeyspaceStatusRequest.getDefaultInstance(), "-----y"),
                 new Row(SessionGrpc.getOpenMethod(), OpenSessionRequest.getDefaultInstance(), "--yyyy"),
                 new Row(
                         LockGrpc.getLockMethod(),
