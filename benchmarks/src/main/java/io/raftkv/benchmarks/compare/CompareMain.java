@@ -2,6 +2,7 @@ package io.raftkv.benchmarks.compare;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.benchmarks.compare.kv.KeyspacesCommand;
 import io.raftkv.benchmarks.compare.kv.KvCommand;
 import io.raftkv.benchmarks.compare.pace.PaceCommand;
 import io.raftkv.benchmarks.compare.raft.RaftCommand;
@@ -17,7 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-        subcommands = {PaceCommand.class, RaftCommand.class, KvCommand.class, WatchCommand.class},
+        subcommands = {PaceCommand.class, RaftCommand.class, KvCommand.class, WatchCommand.class, KeyspacesCommand.class
+        },
         description = "Compares this project with its peers in the same run on the same machine.")
 public final class CompareMain implements Runnable {
 
@@ -34,7 +36,7 @@ public final class CompareMain implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                requireNonNull(spec).commandLine(), "specify what to compare: pace, raft, kv or watch");
+                requireNonNull(spec).commandLine(), "specify what to compare: pace, raft, kv, watch or keyspaces");
     }
 
     static CommandLine commandLine() {

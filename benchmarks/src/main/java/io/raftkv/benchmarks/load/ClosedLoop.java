@@ -2,8 +2,12 @@ package io.raftkv.benchmarks.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.raftkv.benchmarks.compare.Measurement;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import java.time.Duration;
@@ -43,6 +47,17 @@ public final class ClosedLoop implements AutoCloseable {
     private final ByteString[] keys;
     private final ByteString randomBytes;
     private final int valueBytes;
+    private final int endpoints;
+
+    /** The ways to the servers, which the clients take in turn. */
+    private List<? extends Channel> routes = channels;
+
+    /**
+     * A keyspace at one server.
+     *
+     * @param endpoint the position of the server among the endpoints
+     */
+    public record Route(String keyspace, int endpoint) {}
 
     /**
      * The clients connect on first use.
@@ -65,6 +80,21 @@ public final class ClosedLoop implements AutoCloseable {
         new Random(valueBytes).nextBytes(bytes);
         this.randomBytes = UnsafeByteOperations.unsafeWrap(bytes);
         this.valueBytes = valueBytes;
+        this.endpoints = endpoints.size();
+    }
+
+    /** Distributes the clients of later runs over these routes. There must be a connection to each endpoint. */
+    public void use(List<Route> newRoutes) {
+        var ways = new ArrayList<Channel>();
+        for (int first = 0; first + endpoints <= channels.size(); first += endpoints) {
+            for (Route route : newRoutes) {
+                var headers = new Metadata();
+                headers.put(Metadata.Key.of("raftkv-keyspace", Metadata.ASCII_STRING_MARSHALLER), route.keyspace());
+                ways.add(ClientInterceptors.intercept(
+                        channels.get(first + route.endpoint()), MetadataUtils.newAttachHeadersInterceptor(headers)));
+            }
+        }
+        routes = ways;
     }
 
     /** The key with this number, which is from 0 to the number of keys, exclusive. */
@@ -155,7 +185,7 @@ public final class ClosedLoop implements AutoCloseable {
 
         Client(Run run, int number, SplittableRandom random, Keys keysToUse) {
             this.run = run;
-            this.stub = KVGrpc.newStub(channels.get(number % channels.size()));
+            this.stub = KVGrpc.newStub(routes.get(number % routes.size()));
             this.random = random;
             this.keysToUse = keysToUse;
         }

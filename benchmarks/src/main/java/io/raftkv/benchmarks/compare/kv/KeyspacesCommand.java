@@ -1,0 +1,185 @@
+package io.raftkv.benchmarks.compare.kv;
+
+import io.raftkv.benchmarks.compare.Case;
+import io.raftkv.benchmarks.compare.ComparisonOptions;
+import io.raftkv.benchmarks.compare.Metric;
+import io.raftkv.benchmarks.compare.Report;
+import io.raftkv.benchmarks.compare.Sample;
+import io.raftkv.benchmarks.compare.Samples;
+import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.benchmarks.compare.Target;
+import io.raftkv.benchmarks.load.ClosedLoop;
+import io.raftkv.benchmarks.load.ClosedLoop.Route;
+import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code benchmarks/bin/compare keyspaces}. */
+@Command(
+        name = "keyspaces",
+        mixinStandardHelpOptions = true,
+        description = "Compares 100 keyspaces on five servers with one: puts, idle cost, and the time to create one.")
+public final class KeyspacesCommand implements Callable<Integer> {
+
+    private static final int SERVERS = 5;
+    private static final int KEYSPACES = 100;
+    private static final int REPLICAS = 3;
+    private static final int KEYS = 1_000;
+    private static final String MANY = KEYSPACES + " keyspaces";
+    private static final String ONE = "1 keyspace";
+    private static final String CONCURRENCY = "clients";
+    private static final List<Case> PUTS = List.of(new Case("puts", 300), new Case("puts", 1_500));
+    private static final Case ALONE = new Case("puts, the others idle", 1);
+    private static final Case BESIDE_BUSY = new Case("puts, one other at full load", 1);
+
+    /** @param settle how long the servers get to finish their work before their idle cost is measured */
+    private record Plan(int rounds, Duration warmUp, Duration duration, Duration settle) {
+        static final Plan QUICK = new Plan(1, Duration.ofSeconds(20), Duration.ofSeconds(8), Duration.ofSeconds(15));
+        static final Plan FULL = new Plan(3, Duration.ofSeconds(60), Duration.ofSeconds(10), Duration.ofSeconds(30));
+
+        Plan rounds(int newRounds) {
+            return new Plan(newRounds, warmUp, duration, settle);
+        }
+    }
+
+    @Mixin
+    private final ComparisonOptions options = new ComparisonOptions();
+
+    private final Samples samples = new Samples();
+    private final List<String> lines = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, ExecutionException {
+        var plan = options.plan(Plan.QUICK, Plan.FULL, Plan::rounds);
+        Servers.prepare(ServerKind.RAFTKV);
+        try (var servers = Servers.start(ServerKind.RAFTKV, SERVERS, List.of());
+                var client = new KvClient(KvClientConfig.of(servers.endpoints().toArray(String[]::new)));
+                var load = servers.load(KEYS)) {
+            measureIdle(plan, servers, "without further keyspaces");
+            create(client, load);
+            measureIdle(plan, servers, "with " + MANY);
+            List<Route> all = routes(client);
+            comparePuts(plan, servers, load, all);
+            measureNeighbour(plan, servers, load, all);
+            measureIdle(plan, servers, "after the puts");
+        }
+        String heading = "Many keyspaces on " + SERVERS + " servers; medians of " + plan.rounds() + " rounds. "
+                + Surroundings.describe() + ".\n\n" + String.join("\n", lines);
+        var targets = PUTS.stream()
+                .map(of -> new Target("puts", of, Metric.THROUGHPUT, ONE, 0.8))
+                .toList();
+        System.out.print(
+                new Report("keyspaces", heading, MANY, CONCURRENCY, targets).write(samples, options.directory()));
+        System.err.println("compare: written to " + options.directory());
+        return 0;
+    }
+
+    private void say(String format, Object... values) {
+        String line = String.format(Locale.ROOT, format, values);
+        lines.add("* " + line);
+        System.err.println(line);
+    }
+
+    private void measureIdle(Plan plan, Servers servers, String when) throws InterruptedException {
+        Thread.sleep(plan.settle());
+        var before = servers.use();
+        Thread.sleep(plan.settle());
+        var used = servers.use().since(before);
+        say(
+                "Idle %s: %.3f processors and %.0f MiB in all.",
+                when, (double) used.cpuNanos() / plan.settle().toNanos(), used.residentBytes() / (1 << 20));
+    }
+
+    private void create(KvClient client, ClosedLoop load) throws InterruptedException {
+        double[] seconds = new double[KEYSPACES];
+        for (int i = 0; i < KEYSPACES; i++) {
+            long begin = System.nanoTime();
+            client.keyspaces().add("k" + i, REPLICAS, 0);
+            load.use(List.of(new Route("k" + i, i % SERVERS)));
+            while (load.run(Workload.PUT, 1, Duration.ZERO, Duration.ofMillis(1))
+                            .operations()
+                    == 0) {
+                if (System.nanoTime() - begin > Duration.ofMinutes(1).toNanos()) {
+                    throw new IllegalStateException("keyspace k" + i + " accepts no put after a minute");
+                }
+            }
+            seconds[i] = (System.nanoTime() - begin) / 1e9;
+        }
+        say(
+                "From adding a keyspace to its first put: %.2f s for the first one, %.2f s in the median, %.2f s at most.",
+                seconds[0],
+                Samples.median(seconds),
+                Arrays.stream(seconds).max().orElseThrow());
+    }
+
+    /** Each keyspace at each server that has a replica of it, so that no call is forwarded. */
+    private static List<Route> routes(KvClient client) {
+        var keyspaces = client.keyspaces().status().keyspaces();
+        return IntStream.range(0, REPLICAS)
+                .boxed()
+                .flatMap(i -> keyspaces.stream()
+                        .map(keyspace -> new Route(
+                                keyspace.name(),
+                                Integer.parseInt(
+                                        keyspace.replicas().get(i).machine().substring(1)))))
+                .toList();
+    }
+
+    private static List<Route> to(String keyspace, List<Route> routes) {
+        return routes.stream()
+                .filter(route -> route.keyspace().equals(keyspace))
+                .toList();
+    }
+
+    private void comparePuts(Plan plan, Servers servers, ClosedLoop load, List<Route> all) throws InterruptedException {
+        System.err.println("compare: warming up");
+        for (var routes : List.of(all, to("k0", all))) {
+            load.use(routes);
+            load.run(Workload.PUT, PUTS.getFirst().concurrency(), Duration.ZERO, plan.warmUp());
+        }
+        for (int round = 1; round <= plan.rounds(); round++) {
+            for (Case of : PUTS) {
+                load.use(all);
+                measure(plan, servers, load, MANY, of, round);
+                load.use(to("k0", all));
+                measure(plan, servers, load, ONE, of, round);
+            }
+        }
+    }
+
+    private void measureNeighbour(Plan plan, Servers servers, ClosedLoop load, List<Route> all)
+            throws InterruptedException, ExecutionException {
+        try (var single = servers.load(KEYS);
+                var beside = Executors.newSingleThreadExecutor()) {
+            single.use(to("k1", all));
+            measure(plan, servers, single, MANY, ALONE, 1);
+            load.use(to("k0", all));
+            var busy = beside.submit(() ->
+                    load.run(Workload.PUT, PUTS.getFirst().concurrency(), Duration.ofSeconds(2), plan.duration()));
+            measure(plan, servers, single, MANY, BESIDE_BUSY, 1);
+            busy.get();
+        }
+    }
+
+    private void measure(Plan plan, Servers servers, ClosedLoop load, String contender, Case of, int round)
+            throws InterruptedException {
+        load.run(Workload.PUT, of.concurrency(), Duration.ZERO, Duration.ofSeconds(1));
+        var before = servers.use();
+        var measured = load.run(Workload.PUT, of.concurrency(), Duration.ZERO, plan.duration());
+        var sample = new Sample(contender, of, round, measured, servers.use().since(before));
+        samples.add(sample);
+        System.err.println(sample.progress(plan.rounds(), CONCURRENCY));
+    }
+}
