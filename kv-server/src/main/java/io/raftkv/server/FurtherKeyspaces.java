@@ -5,7 +5,6 @@ import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.SystemEnvironment;
-import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.server.api.Forwarder;
 import io.raftkv.server.api.LocalKeyspaces;
 import io.raftkv.server.api.ObservedCalls;
@@ -78,7 +77,7 @@ final class FurtherKeyspaces {
         }
         var forwarder = parts.add(new Forwarder(
                 whereabouts,
-                new PeerChannels(config.peerSecurity()),
+                machine.peers().channels(),
                 local,
                 this::answersOfOne,
                 config.timers().electionTimeout().multipliedBy(3)));

@@ -49,6 +49,8 @@ final class FurtherReplica {
     /** The log is shortened when it has grown by this much. */
     private static final long PERSIST_BYTES = 16 << 20;
 
+    private static final long MAX_RETAINED_ENTRIES = 1_000;
+
     /** The journal is forced in place of these segments, so they need no preallocation. */
     private static final StorageOptions SEGMENTS = new StorageOptions(4 << 20, 1);
 
@@ -59,6 +61,7 @@ final class FurtherReplica {
 
     private final Machine machine;
     private final ServerConfig config;
+    private final Whereabouts whereabouts;
     private final String name;
     private final long self;
     private final long clusterId;
@@ -79,6 +82,7 @@ final class FurtherReplica {
             OpenParts parts) {
         this.machine = machine;
         this.config = machine.config();
+        this.whereabouts = whereabouts;
         this.name = launch.keyspace().name();
         this.self = launch.replica().server();
         this.clusterId = whereabouts.clusterIdOf(launch.keyspace());
@@ -95,12 +99,12 @@ final class FurtherReplica {
             watchQuota();
         }
         parts.add(machine.discovery().offerHashes(clusterId, self, replica.requests()::hashOnceApplied));
-        replica.checkForCorruption(
-                config, new PeerHashSurvey(clusterId, () -> otherMachines(whereabouts), machine.peers()), parts);
+        replica.checkForCorruption(config, new PeerHashSurvey(clusterId, this::otherMachines, machine.peers()), parts);
     }
 
     private RaftNodeConfig nodeConfig(Launch launch) {
         var raft = RaftConfig.of(self, launch.configuration())
+                .withRetainedEntries(Math.min(config.logKeeping().retainedEntries(), MAX_RETAINED_ENTRIES))
                 .withWindows(new RaftConfig.Windows(
                         MAX_APPEND_BYTES,
                         RaftConfig.Windows.DEFAULTS.maxInflightMessages(),
@@ -137,7 +141,7 @@ final class FurtherReplica {
         });
     }
 
-    private Collection<Url> otherMachines(Whereabouts whereabouts) {
+    private Collection<Url> otherMachines() {
         return replica.node().status().configuration().addresses().entrySet().stream()
                 .filter(member -> member.getKey() != self)
                 .flatMap(member -> whereabouts.peerUrlsOf(RaftHost.hostAt(member.getValue())).stream())
@@ -154,7 +158,7 @@ final class FurtherReplica {
      * @param machines the members of the first keyspace
      */
     ServedKeyspace openServices(MemberDirectory machines) {
-        var urls = config.keyspaces().advertisedFor(name, config.client().advertise());
+        var urls = config.keyspaces().advertisedFor(name, config.client().advertise(), whereabouts::isMachine);
         var announcement = new MemberAnnouncement(
                 replica.requests(), self, machine.identity().name(), urls);
         parts.retry("announcement", Duration.ofSeconds(1), announcement::attempt);

@@ -60,8 +60,7 @@ record KeyspaceReplica(
      */
     static RaftNodeConfig nodeConfig(ServerConfig config, long clusterId, RaftConfig raft, ClientLimits limits) {
         var timed = raft.withTimers(
-                        config.timers().electionTimeout(), config.timers().heartbeatInterval())
-                .withRetainedEntries(config.logKeeping().retainedEntries());
+                config.timers().electionTimeout(), config.timers().heartbeatInterval());
         var defaults = RaftNodeConfig.of(clusterId, timed);
         return defaults.withMaxCommandBytes(config.limits().maxRequestBytes())
                 .withRequests(limits.maxWaitingRequests() + OWN_REQUESTS, defaults.requestTimeout())

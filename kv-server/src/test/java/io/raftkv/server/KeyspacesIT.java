@@ -17,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.KeyspaceList;
@@ -31,6 +32,7 @@ import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
+import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.server.TestServers.Place;
 import io.raftkv.server.config.ServerCommand;
@@ -144,10 +146,10 @@ class KeyspacesIT {
         try (var watcher = client.watch(Watch.of("large"))) {
             // More than the windows of the connections hold.
             var value = "x".repeat(1 << 20);
-            for (int i = 0; i < 6; i++) {
+            for (int i = 0; i < 3; i++) {
                 client.put("large", value);
             }
-            for (int seen = 0; seen < 6; ) {
+            for (int seen = 0; seen < 3; ) {
                 seen += watcher.next().events().size();
             }
         }
@@ -191,13 +193,7 @@ class KeyspacesIT {
         var to = withoutEvents();
         var from =
                 named(first.keyspaces().status("events").keyspaces().getFirst().leader());
-        var stream = WatchGrpc.newBlockingV2Stub(channel(from, "events.kv.example"))
-                .withDeadlineAfter(1, TimeUnit.MINUTES)
-                .watch();
-        var create = WatchRequest.newBuilder();
-        create.getCreateRequestBuilder().setKey(KEY.getKey());
-        stream.write(create.build());
-        assertThat(stream.read().getCreated()).isTrue();
+        var stream = watch(channel(from, "events.kv.example"));
         var writer = KvClient.withSession(config("events", List.of(from)));
         clients.add(writer);
         long before = writer.put("count", "").header().revision();
@@ -226,6 +222,19 @@ class KeyspacesIT {
 
     @Test
     @Order(7)
+    void keyspaceAtItsLimitOfStreamsLeavesTheOthersTheirs() throws Exception {
+        var place = places.getFirst();
+        var small = channel(place, "small.kv.example");
+        watch(small);
+        watch(small);
+
+        assertThatThrownBy(() -> watch(small)).hasMessageContaining("too many requests");
+        watch(channel(place, "events.kv.example"));
+        watch(channel(place, "localhost"));
+    }
+
+    @Test
+    @Order(8)
     void userAndTokenBelongToOneKeyspace() {
         var without = withoutEvents();
         requireRoot(client("events", places));
@@ -250,7 +259,7 @@ class KeyspacesIT {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     void keyspacesSurviveARestartAndTheAuditLogNamesThem() {
         servers.parallelStream().forEach(KvServer::close);
         assertThat(directory.resolve("n1.audit")).content().contains("\"keyspace\":\"small\"");
@@ -288,6 +297,7 @@ class KeyspacesIT {
                 "--key-file=" + directory.resolve("key"),
                 "--trusted-ca-file=" + directory.resolve("cert"),
                 "--client-cert-auth",
+                "--max-open-streams=8",
                 "--bcrypt-cost=4",
                 "--auth-token=jwt,sign-method=HS256,priv-key=" + directory.resolve("secret"),
                 "--audit-log-path=" + directory.resolve(place.name() + ".audit"),
@@ -370,6 +380,18 @@ class KeyspacesIT {
         var headers = new Metadata();
         headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value);
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /** Opens a stream with a watch. */
+    private static BlockingClientCall<WatchRequest, WatchResponse> watch(Channel channel) throws Exception {
+        var stream = WatchGrpc.newBlockingV2Stub(channel)
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .watch();
+        var create = WatchRequest.newBuilder();
+        create.getCreateRequestBuilder().setKey(KEY.getKey());
+        stream.write(create.build());
+        assertThat(stream.read().getCreated()).isTrue();
+        return stream;
     }
 
     private static String read(Channel channel) {

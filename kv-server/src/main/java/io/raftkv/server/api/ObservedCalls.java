@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports each call to the meters, the log of slow requests and the audit log. It precedes all other interceptors, so it
- * also sees the calls that they refuse. Thread-safe.
+ * Reports each call to the meters, the log of slow requests and the audit log. It precedes all interceptors but that of
+ * {@link Routes}, so it also sees the calls that they refuse. Thread-safe.
  */
 public final class ObservedCalls implements ServerInterceptor {
 

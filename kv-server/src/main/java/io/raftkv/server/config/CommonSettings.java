@@ -43,6 +43,8 @@ public record CommonSettings(ServerConfig config) {
                             case Retention.Period(var time) -> printed(time);
                             case Retention.Revisions(long count) -> Long.toString(count);
                         }),
+                Map.entry("keyspace-domain", config.keyspaces().domain()),
+                Map.entry("replace-replicas-after", printed(config.keyspaces().replaceAfter())),
                 Map.entry("corrupt-check-time", printed(config.upkeep().corruptCheckTime())),
                 Map.entry(
                         "auth-token",

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /**
  * How this machine carries keyspaces besides the first, and how clients choose them.
@@ -72,8 +73,9 @@ public record KeyspaceSettings(String failureDomain, Duration replaceAfter, Stri
      * domain. Empty if there are neither.
      *
      * @param advertised the URLs of the first keyspace on this machine
+     * @param isMachine whether a host is that of a machine, and so leads to the first keyspace
      */
-    public List<Url> advertisedFor(String keyspace, List<Url> advertised) {
+    public List<Url> advertisedFor(String keyspace, List<Url> advertised, Predicate<String> isMachine) {
         var own = ports.stream()
                 .filter(port -> port.keyspace().equals(keyspace) && port.url().port() != 0)
                 .map(Port::url)
@@ -82,7 +84,7 @@ public record KeyspaceSettings(String failureDomain, Duration replaceAfter, Stri
                         : url)
                 .toList();
         var host = keyspace + "." + domain;
-        if (!own.isEmpty() || domain.isEmpty()) {
+        if (!own.isEmpty() || domain.isEmpty() || isMachine.test(host)) {
             return own;
         }
         return advertised.stream()

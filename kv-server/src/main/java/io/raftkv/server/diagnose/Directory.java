@@ -31,6 +31,7 @@ sealed interface Directory {
      * @param members the latest configuration in the log
      * @param appliedIndex the last entry that the store contains
      * @param revision that of the store
+     * @param hasKeyspaces whether it also has replicas of keyspaces besides the first, which were not examined
      */
     record Intact(
             Path path,
@@ -38,6 +39,7 @@ sealed interface Directory {
             LogPosition lastEntry,
             Configuration members,
             long appliedIndex,
-            long revision)
+            long revision,
+            boolean hasKeyspaces)
             implements Directory {}
 }

@@ -116,7 +116,8 @@ final class DirectoryReader {
                 new LogPosition(log.lastLogIndex(), lastTerm),
                 members.equals(Configuration.NONE) ? owner.firstConfiguration() : members,
                 state.appliedIndex(),
-                state.revision());
+                state.revision(),
+                Files.exists(path.resolve("keyspaces")));
     }
 
     /** Recovery writes, so it gets a copy of the log. */

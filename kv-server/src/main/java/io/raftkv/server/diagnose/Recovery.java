@@ -63,7 +63,10 @@ final class Recovery {
                         intact.path() + " is intact: " + intact.owner() + "; the store has revision "
                                 + intact.revision() + " and entry " + intact.appliedIndex() + ", the log ends at entry "
                                 + intact.lastEntry().index() + " of term "
-                                + intact.lastEntry().term(),
+                                + intact.lastEntry().term()
+                                + (intact.hasKeyspaces()
+                                        ? ". The other keyspaces, in 'keyspaces', were not examined"
+                                        : ""),
                         "");
         }
     }

@@ -189,6 +189,11 @@ public final class PeerClient {
         }
     }
 
+    /** Opens connections that are secured like those of this client. */
+    public PeerChannels channels() {
+        return channels;
+    }
+
     /** A probe for the server at this URL. It does not connect yet, and the caller must close it. */
     public PeerProbe probe(Url url) {
         return new PeerProbe(() -> channels.open(InetSocketAddress.createUnresolved(url.host(), url.port())));

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,40 @@ class ServerCommandTest {
         assertThat(config.metricsUrls()).isEmpty();
         assertThat(config.logLevel()).isEqualTo(LogLevel.INFO);
         assertThat(config.faultInjection()).isEqualTo(ServerConfig.FaultInjection.DISABLED);
+    }
+
+    @Test
+    void keyspaceIsAdvertisedOnlyAtUrlsThatLeadToIt() {
+        var config = parse(
+                Map.of(),
+                "--advertise-client-urls=http://n1.kv.example:2379",
+                "--keyspace-domain=KV.example.",
+                "--keyspace-urls=events=http://0.0.0.0:2479",
+                "--keyspace-urls",
+                "team=http://10.0.0.1:2579");
+        Function<String, String> urlsOf = name -> config.keyspaces()
+                .advertisedFor(name, config.client().advertise(), "n1.kv.example"::equals)
+                .toString();
+
+        assertThat(urlsOf.apply("events")).isEqualTo("[http://n1.kv.example:2479]");
+        assertThat(urlsOf.apply("team")).isEqualTo("[http://10.0.0.1:2579]");
+        assertThat(urlsOf.apply("other")).isEqualTo("[http://other.kv.example:2379]");
+        assertThat(urlsOf.apply("n1")).isEqualTo("[]");
+    }
+
+    @Test
+    void invalidSettingsForKeyspacesAreRefusedWithTheirFlag() {
+        for (var flag : List.of(
+                "--keyspace-urls=http://localhost:2479",
+                "--keyspace-urls=Events=http://localhost:2479",
+                "--keyspace-urls=events=http://localhost:2379",
+                "--keyspace-domain=kv.example:2379",
+                "--keyspace-domain=0.1",
+                "--replace-replicas-after=0s")) {
+            assertThatThrownBy(() -> parse(Map.of(), flag))
+                    .isInstanceOf(StartRefusedException.class)
+                    .hasMessageContaining(flag.split("=", 2)[0]);
+        }
     }
 
     @Test

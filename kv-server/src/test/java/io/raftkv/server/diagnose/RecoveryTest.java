@@ -50,6 +50,7 @@ class RecoveryTest {
 
     private static Directory intact(long cluster, long id, long lastIndex, long applied) {
         var owner = new ClusterIdentity(cluster, id, "n" + id, ClusterIdentity.Origin.FOUNDER, "", List.of());
-        return new Directory.Intact(Path.of("d" + id), owner, new LogPosition(lastIndex, 1), FIVE, applied, applied);
+        return new Directory.Intact(
+                Path.of("d" + id), owner, new LogPosition(lastIndex, 1), FIVE, applied, applied, false);
     }
 }

@@ -1,0 +1,73 @@
+package io.raftkv.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.raft.node.Loop;
+import io.raftkv.server.kv.AnswerMemory;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.Test;
+
+/** What keyspaces share, without one of them taking it all. */
+class SharesTest {
+
+    @Test
+    void taskDoesNotWaitBehindTheQueueOfAnotherKeyspace() {
+        var pool = new ArrayDeque<Runnable>();
+        var done = new ArrayList<String>();
+        var busy = new ThreadShare(pool::add, 1, 2);
+        for (int i = 0; i < 3; i++) {
+            busy.execute(() -> done.add("busy"));
+        }
+        assertThatThrownBy(() -> busy.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
+        new ThreadShare(pool::add, 1, 2).execute(() -> done.add("quiet"));
+
+        while (!pool.isEmpty()) {
+            pool.remove().run();
+        }
+
+        assertThat(done).containsExactly("busy", "quiet", "busy", "busy");
+    }
+
+    @Test
+    void responsesCountForTheirKeyspaceAndForAll() {
+        var all = new AnswerMemory(3 << 20);
+        var one = all.part(2 << 20);
+        var other = all.part(2 << 20);
+        var response = one.open();
+        assertThat(response.take(2 << 20)).isTrue();
+
+        assertThat(one.open().take(1 << 19)).isFalse();
+        assertThat(other.open().take(2 << 20)).isFalse();
+        assertThat(other.takenBytes()).isZero();
+        response.close();
+        assertThat(all.takenBytes()).isZero();
+        assertThat(other.open().take(2 << 20)).isTrue();
+    }
+
+    @Test
+    void choresThatBeganAtDifferentTimesRunTogether() {
+        var environment = new ManualEnvironment();
+        var chores = new SharedChores(environment);
+        var turns = new ArrayList<Long>();
+        var loops = new ArrayList<Loop>();
+        for (int i = 0; i < 2; i++) {
+            loops.add(chores.newLoop("check", now -> {
+                turns.add(Duration.ofNanos(now).toMillis());
+                return now + Duration.ofSeconds(1).toNanos();
+            }));
+            loops.getLast().start();
+            environment.run();
+            environment.letPass(Duration.ofMillis(100));
+        }
+
+        environment.letPass(Duration.ofMillis(800));
+        loops.getFirst().close();
+        environment.letPass(Duration.ofSeconds(1));
+
+        assertThat(turns).containsExactly(0L, 100L, 1000L, 1000L, 2000L);
+    }
+}
