@@ -155,6 +155,22 @@ jobs:
           name: search-report
           path: target/search
 
+  keyspaces:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # Many keyspaces under drawn faults, with moves, drains and lost machines; other seeds each night.
+      - run: >
+          mvn -B -ntp -pl jepsen-lite -am test -Dtest=KeyspacesTest -Dsurefire.failIfNoSpecifiedTests=false
+          -Draftkv.keyspaces.runs=10000 -Draftkv.keyspaces.seed=${{ github.run_number }}0000
+          "-Draftkv.test.flags=-ea -Xmx4g"
+
   threads:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -28,6 +28,9 @@ final class ListCommand implements Callable<Integer> {
         print("none", "no faults");
         Nemeses.all().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
         out.println();
+        out.println("Further nemeses for the workload keyspaces:");
+        Nemeses.ofKeyspaces().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
+        out.println();
         out.println("Workloads for programs (--node):");
         NodeWorkloads.descriptions().forEach(this::print);
         out.println();

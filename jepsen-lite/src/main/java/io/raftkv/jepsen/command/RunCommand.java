@@ -14,6 +14,7 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
+import io.raftkv.jepsen.workload.Workloads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -234,8 +235,10 @@ final class RunCommand implements Callable<Integer> {
         if (world.equals(PROCESSES)) {
             return run.searchProcesses(ProcessDraw.of(options, workload, flags.nemesis()), options, flags.seed(), time);
         }
-        // The faults that the user has chosen may be impossible with processes.
-        return isGiven("--world") || isGiven("--nemesis")
+        // The faults or the workload that the user has chosen may be impossible with processes.
+        return isGiven("--world")
+                        || isGiven("--nemesis")
+                        || (workload != null && Workloads.create(workload).isOnlySimulated())
                 ? run.search(draw, flags.seed(), time)
                 : run.searchBothWorlds(draw, options, flags.seed(), time);
     }

@@ -182,6 +182,11 @@ public final class Nemeses {
         return ALL;
     }
 
+    /** Further nemeses, which need the workload {@code keyspaces}. */
+    public static List<Nemesis> ofKeyspaces() {
+        return KeyspaceNemeses.ALL;
+    }
+
     /**
      * The nemeses of a composition such as {@code partition-half+clock-drift+kill}; none for {@code none}.
      *
@@ -202,11 +207,16 @@ public final class Nemeses {
         if (name.equals(ANY_PARTITION)) {
             return new Strikes(name, "a partition of any kind", Nemeses::anyPartition);
         }
-        return Stream.concat(ALL.stream(), Stream.of(new FlappingPrimaries()))
+        return Stream.of(ALL, ofKeyspaces(), List.<Nemesis>of(new FlappingPrimaries()))
+                .flatMap(List::stream)
                 .filter(nemesis -> nemesis.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no nemesis '" + name + "', only none, "
-                        + String.join(", ", ALL.stream().map(Nemesis::name).toList())
+                        + String.join(
+                                ", ",
+                                Stream.concat(ALL.stream(), ofKeyspaces().stream())
+                                        .map(Nemesis::name)
+                                        .toList())
                         + ", and several joined by +"));
     }
 

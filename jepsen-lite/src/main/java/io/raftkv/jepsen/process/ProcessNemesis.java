@@ -55,6 +55,9 @@ final class ProcessNemesis {
 
     /** The reason why a fault is impossible with these processes; empty if it is possible. */
     String objection(Fault fault) {
+        if (fault instanceof Fault.OfKeyspaces) {
+            return "faults of keyspaces need --world sim";
+        }
         return servers.areOurs() ? objectionForOwnProcesses(fault) : objectionForForeignServers(fault);
     }
 

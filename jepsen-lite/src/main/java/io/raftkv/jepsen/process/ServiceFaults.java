@@ -58,6 +58,7 @@ final class ServiceFaults {
     /** Injects a fault and returns whether it hit anything. */
     boolean inject(Fault.OfService fault) {
         return switch (fault) {
+            case Fault.OfKeyspaces onlySimulated -> false;
             case Fault.Compact(long keep) -> compact(keep);
             case Fault.Defragment(var target, var lasts) -> defragment(target);
             case Fault.NoSpace(boolean isActive) -> setAlarm(isActive);

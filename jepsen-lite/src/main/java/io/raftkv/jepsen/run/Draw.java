@@ -2,6 +2,7 @@ package io.raftkv.jepsen.run;
 
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
+import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.jepsen.workload.Workloads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,11 +57,19 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
      */
     private static final List<String> WORKLOADS = Stream.concat(
                     Stream.of("store", "store", "store"),
-                    Workloads.all().stream().map(Workloads.Entry::name).filter(name -> !name.equals("kv")))
+                    Workloads.all().stream()
+                            .map(Workloads.Entry::name)
+                            .filter(name -> !name.equals("kv") && !name.equals(KeyspacesWorkload.NAME)))
             .toList();
 
     /** Most clusters have three servers. Many faults have no effect on one or two. */
     private static final List<Integer> NODES = List.of(3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 4, 4, 2, 1);
+
+    /** So many seeds have one test of keyspaces among them. */
+    private static final int SEEDS_PER_KEYSPACES = 16;
+
+    /** Replicas can only move if there are more machines than replicas. */
+    private static final List<Integer> MACHINES = List.of(3, 4, 4, 4, 5, 5, 6);
 
     /**
      * Checks the names.
@@ -74,11 +83,19 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
         if (nemesis != null) {
             Nemeses.parse(nemesis);
         }
+        if (workload != null && nemesis != null) {
+            var unused = TestSpec.of(workload, nemesis, 1);
+        }
     }
 
     /** Draws the test of a seed. */
     public TestSpec test(long seed) {
         var random = new SplittableRandom(seed).split();
+        if (workload == null
+                ? needsKeyspaces() || Math.floorMod(seed, SEEDS_PER_KEYSPACES) == 0
+                : workload.equals(KeyspacesWorkload.NAME)) {
+            return ofKeyspaces(random, seed);
+        }
         String drawnWorkload = anyOf(random, WORKLOADS);
         String chosenWorkload = workload == null ? drawnWorkload : workload;
         String drawnNemesis = faults(random, chosenWorkload);
@@ -93,6 +110,29 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
                 clients,
                 rate,
                 Duration.ofSeconds(seconds),
+                seed,
+                Conditions.DRAWN);
+    }
+
+    private boolean needsKeyspaces() {
+        return nemesis != null && !Collections.disjoint(Nemeses.parse(nemesis), Nemeses.ofKeyspaces());
+    }
+
+    /** One or two faults of keyspaces, and others as in any test. */
+    private TestSpec ofKeyspaces(RandomGenerator random, long seed) {
+        String drawnNemesis = Stream.of(
+                        anyOf(random, Nemeses.ofKeyspaces()).name(),
+                        anyOf(random, Nemeses.ofKeyspaces()).name(),
+                        faults(random, KeyspacesWorkload.NAME))
+                .distinct()
+                .collect(Collectors.joining("+"));
+        return new TestSpec(
+                KeyspacesWorkload.NAME,
+                nemesis == null ? drawnNemesis : nemesis,
+                anyOf(random, MACHINES),
+                random.nextInt(1, 9),
+                4 << random.nextInt(5),
+                Duration.ofSeconds(random.nextLong(10, 25)),
                 seed,
                 Conditions.DRAWN);
     }

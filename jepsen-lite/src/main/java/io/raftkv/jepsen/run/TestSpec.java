@@ -3,9 +3,11 @@ package io.raftkv.jepsen.run;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.jepsen.workload.Workloads;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,12 @@ public record TestSpec(
             require(clients <= MAX_CLIENTS_OF_PROGRAMS, "clients", clients, "at most " + MAX_CLIENTS_OF_PROGRAMS);
             require(rate <= MAX_RATE_OF_PROGRAMS, "rate", rate, "at most " + MAX_RATE_OF_PROGRAMS);
         }
+        require(
+                workload.equals(KeyspacesWorkload.NAME)
+                        || Collections.disjoint(Nemeses.parse(nemesis), Nemeses.ofKeyspaces()),
+                "workload",
+                workload,
+                KeyspacesWorkload.NAME + " for the faults " + nemesis);
         Nemeses.parse(nemesis);
         int maxNodes = program == null ? MAX_NODES : MAX_PROGRAMS;
         require(nodes >= 1 && nodes <= maxNodes, "nodes", nodes, "1 to " + maxNodes);

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Invocation;
 import io.raftkv.jepsen.workload.KeyVersions;
@@ -8,6 +9,8 @@ import io.raftkv.raft.sim.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The servers of a run.
@@ -28,6 +31,22 @@ interface Servers<A extends Invocation> {
     /** Asks a running server for everything that it offers, and fails if an answer is wrong. Changes the store. */
     default CompletableFuture<?> checkUp(long server) {
         return probe(server);
+    }
+
+    /**
+     * Called before any fault is injected. Returns false if it must be left out, because too much data would be lost.
+     */
+    default boolean accept(Fault fault) {
+        return true;
+    }
+
+    /**
+     * Waits until further groups on these servers have recovered, without a request. Null if they have.
+     *
+     * @param await is {@link Recovery#await}
+     */
+    default @Nullable Verdict settle(Predicate<BooleanSupplier> await) {
+        return null;
     }
 
     /** Injects a fault of the service, but not one of clients' links. The result says later whether it took effect. */

@@ -49,6 +49,7 @@ final class ServiceFaults {
             }
             case Fault.ClientLinks links -> noEffect();
             case Fault.HealClients heal -> noEffect();
+            case Fault.OfKeyspaces ofOthers -> noEffect();
         };
     }
 

@@ -13,6 +13,7 @@ import io.raftkv.jepsen.workload.Behaviour;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.jepsen.workload.Invocation;
 import io.raftkv.jepsen.workload.KeyVersions;
+import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.FaultInjector;
 import io.raftkv.raft.sim.Guarantees;
@@ -82,7 +83,12 @@ public final class SimulatedRun<A extends Invocation> {
     /** Creates the same run with a trace, which does not change what happens. */
     public static SimulatedRun<Attempt> ofKeyValueServers(
             long seed, int nodes, Build build, Behaviour<Attempt> behaviour, Trace trace) {
-        return new SimulatedRun<>(seed, simulation -> new SimulatedServers(simulation, nodes, build, trace), behaviour);
+        return new SimulatedRun<>(
+                seed,
+                simulation -> behaviour instanceof KeyspacesWorkload workload
+                        ? new KeyspaceServers(simulation, nodes, build, trace, workload)
+                        : new SimulatedServers(simulation, nodes, build, trace),
+                behaviour);
     }
 
     /** Creates a run with a trace and your own state machine. The states of the servers are not compared. */
@@ -178,7 +184,7 @@ public final class SimulatedRun<A extends Invocation> {
      * the fault waited for its moment.
      */
     private void inject(Step step) {
-        if (isRecovering || !AffordableDamage.isAffordable(cluster(), step.fault())) {
+        if (isRecovering || !AffordableDamage.isAffordable(cluster(), step.fault()) || !servers.accept(step.fault())) {
             return;
         }
         recorder.fault(step);
@@ -286,6 +292,10 @@ public final class SimulatedRun<A extends Invocation> {
         }
         double seconds = (simulation.now() - healedAt) / 1e9;
         List<Long> members = recovery.members();
+        refusal = servers.settle(recovery::await);
+        if (refusal != null) {
+            return refusal;
+        }
         surroundings = Surroundings.USUAL;
         // Damage may be found as late as now, and the server then gets another id.
         var reader = client(

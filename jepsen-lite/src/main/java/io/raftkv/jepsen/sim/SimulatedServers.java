@@ -259,8 +259,12 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     @Override
     public String stateOf(long server) {
+        return stateOf(storeOf(server));
+    }
+
+    static String stateOf(MvccStore store) {
         try {
-            KvHash hash = storeOf(server).hash(0);
+            KvHash hash = store.hash(0);
             return "revision " + hash.revision() + ", hash " + Integer.toHexString(hash.hash());
         } catch (KvException impossible) {
             throw new IllegalStateException("the current revision always has a hash", impossible);
@@ -285,7 +289,7 @@ public final class SimulatedServers implements Servers<Attempt> {
         }
     }
 
-    private MvccStore storeOf(long server) {
+    MvccStore storeOf(long server) {
         return Objects.requireNonNull(stores.get(server));
     }
 }

@@ -10,6 +10,7 @@ import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.KeyVersions;
+import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.node.RaftNodeConfig;
@@ -116,7 +117,9 @@ public final class SimulatedWorld {
             run.endClientsAt(spec.time());
             run.pass(spec.time());
             Verdict recovery = run.recover();
-            found.add(new Finding("answers", run.answered()));
+            if (!spec.workload().equals(KeyspacesWorkload.NAME)) { // it knows only the first keyspace's majority
+                found.add(new Finding("answers", run.answered()));
+            }
             recovery = drilled(recovery, Drills::run);
             int place = found.size();
             found.add(new Finding("recovery", recovery));

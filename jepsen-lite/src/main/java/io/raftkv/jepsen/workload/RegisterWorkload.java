@@ -7,6 +7,7 @@ import io.raftkv.jepsen.checker.LinearizabilityChecker;
 import io.raftkv.jepsen.model.CasRegisterModel;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -26,35 +27,36 @@ final class RegisterWorkload implements Workload {
         long era = drawn++ / (REGISTERS_AT_ONCE * OPERATIONS_PER_KEY);
         String key = "r" + (era * REGISTERS_AT_ONCE + random.nextInt(REGISTERS_AT_ONCE));
         return switch (random.nextInt(4)) {
-            case 0 -> write(key, random.nextInt(VALUES));
-            case 1 -> compareAndSwap(key, random.nextInt(VALUES), random.nextInt(VALUES));
-            default -> read(key);
+            case 0 -> write(key, key, (long) random.nextInt(VALUES));
+            case 1 -> compareAndSwap(key, key, (long) random.nextInt(VALUES), (long) random.nextInt(VALUES));
+            default -> read(key, key, Long::valueOf);
         };
     }
 
-    private static Attempt read(String key) {
+    /** Here and below, {@code key} names the register in the history, and {@code stored} in the store. */
+    static Attempt read(String key, String stored, Function<String, Object> parser) {
         return new Attempt(
                 "read",
                 key,
                 null,
-                store -> store.range(Etcd.get(key))
+                store -> store.range(Etcd.get(stored))
                         .thenApply(range -> new Answer(
-                                range.getKvsCount() == 0 ? null : Long.valueOf(Etcd.value(range.getKvs(0))))));
+                                range.getKvsCount() == 0 ? null : parser.apply(Etcd.value(range.getKvs(0))))));
     }
 
-    private static Attempt write(String key, long value) {
+    static Attempt write(String key, String stored, Object value) {
         return new Attempt(
                 "write",
                 key,
                 value,
-                store -> store.put(Etcd.put(key, Long.toString(value))).thenApply(put -> new Answer(value)));
+                store -> store.put(Etcd.put(stored, value.toString())).thenApply(put -> new Answer(value)));
     }
 
-    private static Attempt compareAndSwap(String key, long old, long changed) {
+    static Attempt compareAndSwap(String key, String stored, Object old, Object changed) {
         var asked = List.of(old, changed);
         var request = TxnRequest.newBuilder()
-                .addCompare(Etcd.valueIs(key, Long.toString(old)))
-                .addSuccess(Etcd.op(Etcd.put(key, Long.toString(changed))))
+                .addCompare(Etcd.valueIs(stored, old.toString()))
+                .addSuccess(Etcd.op(Etcd.put(stored, changed.toString())))
                 .build();
         return new Attempt(
                 "cas",

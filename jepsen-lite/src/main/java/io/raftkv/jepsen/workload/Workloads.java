@@ -59,7 +59,11 @@ public final class Workloads {
             new Entry(
                     "auth",
                     "users and roles change while clients send requests: exactly those without the right are refused",
-                    AuthWorkload::new));
+                    AuthWorkload::new),
+            new Entry(
+                    KeyspacesWorkload.NAME,
+                    "registers in keyspaces that rest, move and lose replicas: each is linearizable, and separate",
+                    KeyspacesWorkload::new));
 
     private Workloads() {}
 

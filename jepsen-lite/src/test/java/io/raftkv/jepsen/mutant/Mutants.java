@@ -286,13 +286,22 @@ final class Mutants {
     /** These mistakes and those of the other lists. */
     static SortedMap<String, List<Mutant>> byGroup() {
         return new TreeMap<>(Map.of(
-                "api", ApiMistakes.ALL,
-                "blind", BlindMistakes.ALL,
-                "consensus", ConsensusMistakes.ALL,
-                "known", Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList(),
-                "process", ProcessMistakes.ALL,
-                "service", ServiceMistakes.ALL,
-                "store", StoreMistakes.ALL));
+                "api",
+                ApiMistakes.ALL,
+                "blind",
+                BlindMistakes.ALL,
+                "consensus",
+                ConsensusMistakes.ALL,
+                "keyspaces",
+                KeyspaceMistakes.ALL,
+                "known",
+                Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList(),
+                "process",
+                ProcessMistakes.ALL,
+                "service",
+                ServiceMistakes.ALL,
+                "store",
+                StoreMistakes.ALL));
     }
 
     static Replacement ofServer(String type, String oldText, String newText) {

@@ -33,10 +33,12 @@ class PlantedMistakesTest {
                     .filter(mutant -> Mutants.FOUND.indexOf(mutant) % 4 == 0)
                     .toList();
 
+    static final List<Mutant> OF_KEYSPACES = Trial.AT_NIGHT ? KeyspaceMistakes.ALL : KeyspaceMistakes.ALL.subList(0, 1);
+
     static final List<Mutant> NOT_FOUND = Mutants.NOT_FOUND;
 
     @ParameterizedTest
-    @FieldSource("FOUND")
+    @FieldSource({"FOUND", "OF_KEYSPACES"})
     void plantedMistakeIsFound(Mutant mutant) {
         Found found = find(mutant, mutant.build());
         System.out.printf("%s: %s with seed %d%n", mutant, String.join(", ", found.checks()), found.seed());

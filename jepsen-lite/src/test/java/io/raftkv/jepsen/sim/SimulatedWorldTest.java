@@ -42,7 +42,8 @@ class SimulatedWorldTest {
     @MethodSource("nemeses")
     void correctServersKeepEveryPromiseUnderEveryFault(String nemesis) {
         for (var workload : Workloads.all()) {
-            if (SEEDS == 0 && !hasTurn(workload, nemesis)) {
+            // KeyspacesTest has drawn runs instead, because a fault that a keyspace cannot survive is left out.
+            if (workload.name().equals("keyspaces") || (SEEDS == 0 && !hasTurn(workload, nemesis))) {
                 continue;
             }
             for (int seed = 1; seed <= Math.max(1, SEEDS); seed++) {

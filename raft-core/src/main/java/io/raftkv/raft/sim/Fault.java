@@ -220,6 +220,38 @@ public sealed interface Fault {
     /** Restores all links of the clients and their good conditions. */
     record HealClients() implements OfService {}
 
+    // Keyspaces.
+
+    /** A fault of a store with several keyspaces, or an action of its operator. */
+    sealed interface OfKeyspaces extends OfService {}
+
+    /** Adds a keyspace, unless one has this name. */
+    record AddKeyspace(String keyspace) implements OfKeyspaces {}
+
+    /** Removes a keyspace with all its data. */
+    record RemoveKeyspace(String keyspace) implements OfKeyspaces {}
+
+    /** Moves a replica of a keyspace to a machine or, if that has one, to the next machine that has none. */
+    record MoveReplica(String keyspace, Target to) implements OfKeyspaces {}
+
+    /**
+     * Asks that a machine has no replicas.
+     *
+     * @param isActive whether the draining begins or ends
+     */
+    record Drain(Target target, boolean isActive) implements OfKeyspaces {}
+
+    /**
+     * A machine loses power and never starts again. {@link Rebuild} replaces it by a new one. If a keyspace cannot do
+     * without this machine, the next one is hit.
+     */
+    record LoseMachine(Target target) implements OfKeyspaces {}
+
+    /**
+     * A machine is killed, and loses its replica of a keyspace. If it has none, the next machine that has one is hit.
+     */
+    record LoseReplica(String keyspace, Target target) implements OfKeyspaces {}
+
     /** This fault as one line of text. */
     default String text() {
         return FaultText.write(this);

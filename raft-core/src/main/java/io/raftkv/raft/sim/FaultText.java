@@ -64,6 +64,12 @@ final class FaultText {
                 "client-links " + (client == 0 ? ALL : CLIENT + client) + " " + way + " delay " + write(delay)
                         + " loss " + loss;
             case Fault.HealClients() -> "heal-clients";
+            case Fault.AddKeyspace(var keyspace) -> "add-keyspace " + keyspace;
+            case Fault.RemoveKeyspace(var keyspace) -> "remove-keyspace " + keyspace;
+            case Fault.MoveReplica(var keyspace, var to) -> "move-replica " + keyspace + " " + to;
+            case Fault.Drain(var target, var isActive) -> "drain " + target + " " + (isActive ? ON : OFF);
+            case Fault.LoseMachine(var target) -> "lose-machine " + target;
+            case Fault.LoseReplica(var keyspace, var target) -> "lose-replica " + keyspace + " " + target;
         };
     }
 
@@ -113,6 +119,12 @@ final class FaultText {
             case "overload" -> new Fault.Overload(Integer.parseInt(words.next()));
             case "client-links" -> readClientLinks(words);
             case "heal-clients" -> new Fault.HealClients();
+            case "add-keyspace" -> new Fault.AddKeyspace(words.next());
+            case "remove-keyspace" -> new Fault.RemoveKeyspace(words.next());
+            case "move-replica" -> new Fault.MoveReplica(words.next(), words.nextTarget());
+            case "drain" -> new Fault.Drain(words.nextTarget(), readSwitch(words.next()));
+            case "lose-machine" -> new Fault.LoseMachine(words.nextTarget());
+            case "lose-replica" -> new Fault.LoseReplica(words.next(), words.nextTarget());
             default -> throw new IllegalArgumentException("unknown fault '" + name + "'");
         };
     }

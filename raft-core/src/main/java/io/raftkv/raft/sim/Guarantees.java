@@ -24,6 +24,15 @@ public final class Guarantees {
         Broken(String guarantee, String what) {
             super(guarantee + " (P Figure 3) is violated: " + what);
         }
+
+        private Broken(String message) {
+            super(message);
+        }
+
+        /** The same violation, with the name of its group. */
+        Broken in(String group) {
+            return new Broken(group + ": " + getMessage());
+        }
     }
 
     /** A server's state at its last check. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
@@ -71,6 +72,7 @@ public final class SimulatedCluster<R> implements Cluster {
     private final List<AssertionError> errors = new ArrayList<>();
     private final List<Runnable> awaitingElection = new ArrayList<>();
     private long latestTermWithLeader;
+    private LongConsumer afterStart = id -> {};
 
     /**
      * A running cluster of {@code size} servers with ids from 1. It has an election timeout of 1 s, heartbeats every
@@ -220,6 +222,24 @@ public final class SimulatedCluster<R> implements Cluster {
         return environment;
     }
 
+    /** From now on, gives the id of each server that has started to an action, which replaces any earlier one. */
+    public void afterEachStart(LongConsumer action) {
+        afterStart = action;
+    }
+
+    /** Whether a server's disk has failed since the server started, or has ever lied or been damaged. */
+    public boolean isDiskToBlame(long id) {
+        return server(id).isDiskToBlame();
+    }
+
+    /**
+     * Ends a server's process, because something that runs in its {@link #environment} has failed. Unless its
+     * {@linkplain #isDiskToBlame disk is to blame}, the next event of any server throws an {@link AssertionError}.
+     */
+    public void stop(long id, Throwable cause) {
+        server(id).stop(cause);
+    }
+
     @Override
     public List<Long> leaders() {
         return ids().stream()
@@ -318,6 +338,9 @@ public final class SimulatedCluster<R> implements Cluster {
             server(id).start(configOf(id), stateMachines.of(id, disk(id)), command -> guarantees.applied(id, command));
             if (hasRefusedToStart(id)) {
                 refusedStarts++;
+            }
+            if (isRunning(id)) {
+                afterStart.accept(id);
             }
         }
     }

@@ -202,6 +202,12 @@ public final class SimulatedDisk implements Disk {
         return offset;
     }
 
+    /** Deletes a file at once and for good, as a careless operator would. */
+    public void erase(String path) {
+        files.remove(path);
+        durableFiles.remove(path);
+    }
+
     /** How many bits were flipped. */
     long damages() {
         return damages;

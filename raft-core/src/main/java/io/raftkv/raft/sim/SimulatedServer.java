@@ -43,6 +43,8 @@ public final class SimulatedServer<R> {
 
     /** How many bits of the disk had been flipped before the last start that succeeded. */
     private long damagesAtStart;
+    /** How many operations of the disk had failed before the last start. */
+    private long errorsAtStart;
 
     /** Whether the last start was refused because of damaged data. */
     private boolean refused;
@@ -121,7 +123,7 @@ public final class SimulatedServer<R> {
         var environment = new SimulatedEnvironment(
                 simulation, random, disk, clock, network.transportOf(id), trace.observer(simulation), this::check);
         disk.onTornWrite(() -> endInTheMiddleOfAWrite(environment));
-        long errorsBefore = disk.errors();
+        errorsAtStart = disk.errors();
         try {
             var noMeters = new CompositeMeterRegistry(); // empty, so it records nothing
             RaftNode<R> node =
@@ -129,14 +131,14 @@ public final class SimulatedServer<R> {
             running = new Running<>(environment, node);
             damagesAtStart = disk.damages();
             node.failure().exceptionally(cause -> {
-                stopped(environment, cause, errorsBefore);
+                stopped(environment, cause);
                 return null;
             });
         } catch (StorageException e) {
-            if (!isDiskToBlame(errorsBefore)) {
+            if (!isDiskToBlame()) {
                 throw e;
             }
-            refused = disk.damages() > 0 && disk.errors() == errorsBefore;
+            refused = disk.damages() > 0 && disk.errors() == errorsAtStart;
             endFor("does not start: " + e.getMessage(), environment);
         }
     }
@@ -152,16 +154,23 @@ public final class SimulatedServer<R> {
         });
     }
 
-    private void stopped(SimulatedEnvironment environment, Throwable cause, long errorsBefore) {
-        if (isDiskToBlame(errorsBefore)) {
+    private void stopped(SimulatedEnvironment environment, Throwable cause) {
+        if (isDiskToBlame()) {
             endFor("stops: " + cause.getMessage(), environment);
         } else {
             onError.accept(new AssertionError("S" + id + " stops: " + cause.getMessage(), cause));
         }
     }
 
-    private boolean isDiskToBlame(long errorsBefore) {
-        return disk.errors() > errorsBefore || disk.isUnfaithful();
+    /** A part of the running process other than its node has failed, which ends the process. */
+    void stop(Throwable cause) {
+        if (running != null) {
+            stopped(running.environment(), cause);
+        }
+    }
+
+    boolean isDiskToBlame() {
+        return disk.errors() > errorsAtStart || disk.isUnfaithful();
     }
 
     /**

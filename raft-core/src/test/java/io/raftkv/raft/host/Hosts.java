@@ -1,22 +1,16 @@
 package io.raftkv.raft.host;
 
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
-import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.InMemoryStateMachine;
-import io.raftkv.raft.node.Loop;
-import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.sim.Guarantees;
 import io.raftkv.raft.sim.SimulatedCluster;
+import io.raftkv.raft.sim.SimulatedGroup;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
-import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageOptions;
-import io.raftkv.raft.transport.Transport;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -28,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
 /** Simulated hosts. Groups have ids from 2, and each has a counter on the hosts 1 to 3. */
@@ -44,7 +37,7 @@ final class Hosts {
 
     private final Map<Long, RaftHost> hosts = new HashMap<>();
     private final Map<Replica, RaftNode<Long>> nodes = new LinkedHashMap<>();
-    private final Map<Long, Guarantees> guarantees = new HashMap<>();
+    private final Map<Long, SimulatedGroup> checked = new HashMap<>();
 
     Hosts(long seed, int machineCount, int groupCount) {
         simulation = new Simulation(seed);
@@ -78,18 +71,14 @@ final class Hosts {
     void start(long group, long host, Configuration members) {
         var replica = new Replica(group, serverOn(host));
         host(host).create(replica);
-        var environment = new Watched(host(host).environmentOf(replica), replica, this);
+        var environment = host(host).environmentOf(replica);
         var config = RaftNodeConfig.of(
                         CLUSTER, RaftConfig.of(replica.server(), members).withRetainedEntries(5))
                 .withStorage(new StorageOptions(16 << 10, 1))
                 .withPersistEvery(new RaftNodeConfig.PersistEvery(40, 1 << 20));
-        guaranteesOf(group).restarted(replica.server());
         var counter = new InMemoryStateMachine<>(environment.disk(), new Counter());
-        nodes.put(replica, RaftNode.start(config, environment, counter, new CompositeMeterRegistry()));
-    }
-
-    private Guarantees guaranteesOf(long group) {
-        return guarantees.computeIfAbsent(group, any -> new Guarantees());
+        var its = checked.computeIfAbsent(group, any -> new SimulatedGroup(() -> "group " + group, raft -> turns++));
+        nodes.put(replica, its.start(config, environment, counter));
     }
 
     RaftHost host(long id) {
@@ -124,45 +113,6 @@ final class Hosts {
 
     void runFor(int seconds) {
         simulation.runFor(Duration.ofSeconds(seconds));
-    }
-
-    /** Counts the turns of a replica, and checks the guarantees of its group after each. */
-    private record Watched(Environment real, Replica replica, Hosts hosts) implements Environment {
-        @Override
-        public long nanoTime() {
-            return real.nanoTime();
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return real.random();
-        }
-
-        @Override
-        public Disk disk() {
-            return real.disk();
-        }
-
-        @Override
-        public Transport transport() {
-            return real.transport();
-        }
-
-        @Override
-        public io.raftkv.raft.node.Host host() {
-            return real.host();
-        }
-
-        @Override
-        public Loop newLoop(String name, LoopBody body) {
-            return real.newLoop(name, now -> {
-                long next = body.run(now);
-                hosts.turns++;
-                RaftNode<Long> node = hosts.nodes.get(replica);
-                hosts.guaranteesOf(replica.group()).check(node.raft());
-                return next;
-            });
-        }
     }
 
     private static final class Counter implements InMemoryStateMachine.State<Long> {

@@ -70,7 +70,13 @@ class FaultScheduleTest {
             at(34, new Fault.ClientLinks(2, Way.BOTH, Duration.ofMillis(1500), 5)),
             at(35, new Fault.HealClients()),
             at(36, new Fault.NoSpace(true)),
-            at(37, new Fault.NoSpace(false)));
+            at(37, new Fault.NoSpace(false)),
+            at(38, new Fault.AddKeyspace("events")),
+            at(39, new Fault.RemoveKeyspace("events")),
+            at(40, new Fault.MoveReplica("events", new Target.Server(4))),
+            at(41, new Fault.Drain(Target.Group.ALL, false)),
+            at(42, new Fault.LoseMachine(Target.Group.LEADERS)),
+            at(43, new Fault.LoseReplica("events", new Target.Server(2))));
 
     private static final String WRITTEN = """
             0ms power-loss S2
@@ -110,7 +116,13 @@ class FaultScheduleTest {
             34ms client-links C2 both delay 1500ms loss 5
             35ms heal-clients
             36ms no-space on
-            37ms no-space off""";
+            37ms no-space off
+            38ms add-keyspace events
+            39ms remove-keyspace events
+            40ms move-replica events S4
+            41ms drain all off
+            42ms lose-machine leaders
+            43ms lose-replica events S2""";
 
     private static Timed at(long millis, Fault fault) {
         return new Timed(Duration.ofMillis(millis), fault);

@@ -1,0 +1,302 @@
+package io.raftkv.jepsen.sim;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.FaultInjector;
+import io.raftkv.raft.sim.PartitionKind;
+import io.raftkv.raft.sim.Simulation;
+import io.raftkv.raft.sim.Target;
+import io.raftkv.raft.storage.Replica;
+import io.raftkv.server.catalog.Assignment;
+import io.raftkv.server.catalog.Keyspace;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges the keyspaces after the last fault. It only looks at replicas and sends them no request, because that would
+ * wake a group that has gone to rest without a leader.
+ */
+final class KeyspaceRecovery {
+
+    private static final List<PartitionKind> CUTS =
+            List.of(PartitionKind.PARTITION_ONE, PartitionKind.ONE_WAY_MUTE, PartitionKind.ONE_WAY_DEAF);
+
+    /** Something that is not as it should be. Flaws of one kind are alike when a run is shrunk. */
+    private record Flaw(String kind, String text) {}
+
+    private final Simulation simulation;
+    private final KeyspaceServers servers;
+    private final Predicate<BooleanSupplier> await;
+
+    /** {@code await} is {@link Recovery#await}. */
+    KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicate<BooleanSupplier> await) {
+        this.simulation = simulation;
+        this.servers = servers;
+        this.await = await;
+    }
+
+    /** Null if all keyspaces recover, and then replace a leader that is cut off while they rest. */
+    @Nullable
+    Verdict run() {
+        if (await.test(() -> flaw().isEmpty())) {
+            return differentStores()
+                    .or(this::loseLeaderAtRest)
+                    .map(this::violation)
+                    .orElse(null);
+        }
+        if (keyspaces().anyMatch(this::wasBornWithoutMajority)) {
+            return new Verdict.Unknown("a keyspace has begun with two replicas, one of them on a lost machine");
+        }
+        Flaw flaw = flaw().orElseThrow();
+        return violation(new Flaw(flaw.kind(), Recovery.LIMIT.toSeconds() + " s after the faults, " + flaw.text()));
+    }
+
+    private boolean wasBornWithoutMajority(Keyspace keyspace) {
+        return keyspace.term() == 0
+                && keyspace.founders().size() == 2
+                && keyspace.founders().values().stream().anyMatch(servers.losses()::isLost);
+    }
+
+    private Stream<Keyspace> keyspaces() {
+        return servers.catalog().keyspaces().stream();
+    }
+
+    private Optional<Flaw> flaw() {
+        Configuration members = servers.members().orElse(null);
+        if (members == null || !servers.operator().isDone()) {
+            return flaw("no operator", "the first keyspace has not served the requests of the operator");
+        }
+        for (String name : servers.operator().promised()) {
+            if (servers.catalog().named(name) == null) {
+                return flaw("lost keyspace", "keyspace " + name + " was added, but is not in the catalog");
+            }
+        }
+        List<Long> open = openAmong(members);
+        return Stream.concat(
+                        keyspaces().map(keyspace -> flawOf(keyspace, members, open)),
+                        servers.machines().stream()
+                                .filter(machine -> members.contains(machine.id()))
+                                .map(this::orphanOn))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    /** {@code open} are the machines that can take replicas. */
+    private Optional<Flaw> flawOf(Keyspace keyspace, Configuration machines, List<Long> open) {
+        String it = nameOf(keyspace);
+        if (keyspace.founders().isEmpty() && 2 * open.size() <= keyspace.wantedReplicas()) {
+            return Optional.empty();
+        }
+        SortedMap<Long, HostedStore> replicas = replicasOf(keyspace);
+        RaftStatus leader = leaderAmong(replicas).orElse(null);
+        if (leader == null) {
+            return flaw("no leader", it + " has no leader");
+        }
+        Configuration members = leader.configuration();
+        var listed = new TreeSet<>(
+                keyspace.replicas().stream().map(Assignment::server).toList());
+        if (members.isJoint()
+                || !members.members().equals(listed)
+                || members.voters().size() != listed.size()) {
+            return flaw("wrong voters", it + " has the members " + members + ", but the voters should be " + listed);
+        }
+        boolean hasRoom = hasRoom(keyspace, open);
+        if (listed.size() > keyspace.wantedReplicas() || (hasRoom && listed.size() < keyspace.wantedReplicas())) {
+            return flaw("wrong voters", it + " has " + listed.size() + " voters, not " + keyspace.wantedReplicas());
+        }
+        if (keyspace.replicas().stream().map(Assignment::machine).distinct().count() < listed.size()) {
+            return flaw("misplaced", it + " has two replicas on one machine");
+        }
+        for (Assignment replica : keyspace.replicas()) {
+            String there = it + " has a replica on S" + replica.machine();
+            HostedStore store = replicas.get(replica.machine());
+            if (!machines.contains(replica.machine())) {
+                return flaw("misplaced", there + ", which is no longer a member");
+            }
+            if (hasRoom && !open.contains(replica.machine())) {
+                return flaw("misplaced", there + ", which is drained");
+            }
+            if (replica.isLost() || (replica.isLeaving() && open.size() >= keyspace.wantedReplicas())) {
+                return flaw("misplaced", there + " that is " + (replica.isLost() ? "lost" : "leaving"));
+            }
+            if (store == null || store.node().status().self() != replica.server()) {
+                return flaw("behind", there + " that does not run");
+            }
+            if (store.node().status().appliedIndex() != leader.lastLogIndex()) {
+                return flaw("behind", there + " that has not applied the log of the leader");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Flaw> orphanOn(KeyspaceMachine machine) {
+        if (!servers.cluster().isRunning(machine.id())) {
+            return flaw("behind", "S" + machine.id() + " does not run");
+        }
+        for (Replica replica : machine.list()) {
+            Keyspace keyspace = servers.catalog().keyspace(replica.group());
+            if (keyspace == null || keyspace.replica(replica.server()) == null) {
+                return flaw(
+                        "orphan",
+                        "S" + machine.id() + " still has data of replica " + replica.server() + " of keyspace "
+                                + servers.keyspace(replica.group()).label() + ", which was removed");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** All replicas have applied the same entries by now. */
+    private Optional<Flaw> differentStores() {
+        return keyspaces()
+                .filter(keyspace -> {
+                    var replicas = replicasOf(keyspace);
+                    replicas.keySet().removeIf(machine -> keyspace.replicaOn(machine) == null);
+                    return replicas.values().stream()
+                                    .map(store -> SimulatedServers.stateOf(store.data()))
+                                    .distinct()
+                                    .count()
+                            > 1;
+                })
+                .findFirst()
+                .map(keyspace -> new Flaw("different stores", "the stores of " + nameOf(keyspace) + " differ"));
+    }
+
+    /** Lets the groups go to rest, and cuts off the machine of a leader. They must go on without it. */
+    private Optional<Flaw> loseLeaderAtRest() {
+        Configuration members = servers.members().orElseThrow();
+        simulation.runFor(servers.config().raft().electionTimeout().multipliedBy(2));
+        List<Keyspace> able = keyspaces()
+                .filter(keyspace ->
+                        keyspace.replicas().stream().filter(keyspace::votes).count() >= 3)
+                .toList();
+        var random = simulation.random("recovery of keyspaces");
+        Assignment victim = able.stream()
+                .skip(random.nextInt(Math.max(1, able.size())))
+                .findFirst()
+                .map(keyspace -> keyspace.replica(keyspace.leader()))
+                .orElse(null);
+        if (victim == null) {
+            return Optional.empty();
+        }
+        long machine = victim.machine();
+        var injector = new FaultInjector(simulation, servers.cluster());
+        var cut = new Fault.Partition(CUTS.get(random.nextInt(CUTS.size())), List.of(new Target.Server(machine)));
+        // Waiting for replacements takes long, so only some runs do it.
+        boolean mustReplace = cut.kind() == PartitionKind.PARTITION_ONE && members.isMajority(id -> id != machine);
+        String limit = " within " + Recovery.LIMIT.toSeconds() + " s of '" + cut.text() + "'";
+        injector.inject(cut);
+        Optional<Flaw> flaw = firstThatNever(able, keyspace -> hasLeaderBeside(keyspace, machine))
+                .map(name -> new Flaw("no leader", name + " was idle, and elected no new leader" + limit))
+                .or(() -> firstThatNever(
+                                mustReplace ? able : List.of(), keyspace -> hasLeftIfItCan(keyspace, machine, members))
+                        .map(name -> new Flaw("not replaced", name + " did not replace its replica" + limit)));
+        injector.inject(new Fault.HealNetwork());
+        return flaw;
+    }
+
+    /** Waits until a condition has held for each keyspace, and names one for which it did not. */
+    private Optional<String> firstThatNever(List<Keyspace> keyspaces, Predicate<Keyspace> condition) {
+        var waiting = new ArrayList<>(keyspaces);
+        var unused = await.test(() -> {
+            waiting.removeIf(then -> {
+                Keyspace now = servers.catalog().keyspace(then.group());
+                return now == null || condition.test(now);
+            });
+            return waiting.isEmpty();
+        });
+        return waiting.stream().findFirst().map(this::nameOf);
+    }
+
+    private boolean hasLeaderBeside(Keyspace keyspace, long machine) {
+        var others = replicasOf(keyspace);
+        others.remove(machine);
+        return leaderAmong(others).isPresent();
+    }
+
+    private boolean hasLeftIfItCan(Keyspace keyspace, long machine, Configuration members) {
+        Assignment replica = keyspace.replicaOn(machine);
+        List<Long> open = openAmong(members);
+        boolean hasSuccessor = keyspace.staying().stream()
+                        .filter(other -> other.machine() != machine)
+                        .count()
+                >= keyspace.wantedReplicas();
+        return replica == null || (!hasSuccessor && !hasRoom(keyspace, open));
+    }
+
+    private List<Long> openAmong(Configuration members) {
+        return members.members().stream()
+                .filter(id -> !servers.catalog().machine(id).draining())
+                .toList();
+    }
+
+    private static boolean hasRoom(Keyspace keyspace, List<Long> open) {
+        return open.stream().anyMatch(id -> keyspace.replicaOn(id) == null);
+    }
+
+    /** The replicas that run, by machine. */
+    private SortedMap<Long, HostedStore> replicasOf(Keyspace keyspace) {
+        var replicas = new TreeMap<Long, HostedStore>();
+        for (KeyspaceMachine machine : servers.machines()) {
+            machine.replicaOf(keyspace.group()).ifPresent(store -> replicas.put(machine.id(), store));
+        }
+        return replicas;
+    }
+
+    private static Optional<RaftStatus> leaderAmong(Map<Long, HostedStore> replicas) {
+        return replicas.values().stream()
+                .map(store -> store.node().status())
+                .filter(status -> status.role() == RoleName.LEADER)
+                .max(Comparator.comparingLong(RaftStatus::term));
+    }
+
+    private String nameOf(Keyspace keyspace) {
+        return "keyspace " + servers.keyspace(keyspace.group()).label();
+    }
+
+    private static Optional<Flaw> flaw(String kind, String text) {
+        return Optional.of(new Flaw(kind, text));
+    }
+
+    /** Adds what the catalog says about each replica, and what the replica says itself. */
+    private Verdict violation(Flaw flaw) {
+        var lines = new ArrayList<>(List.of(flaw.text()));
+        keyspaces()
+                .filter(keyspace -> flaw.text().contains(nameOf(keyspace) + " "))
+                .forEach(keyspace -> {
+                    var running = replicasOf(keyspace);
+                    keyspace.replicas()
+                            .forEach(replica -> lines.add(describe(replica, running.get(replica.machine()))));
+                });
+        return new Verdict.Invalid(String.join("\n  ", lines), Set.of(flaw.kind()), List.of());
+    }
+
+    private String describe(Assignment replica, @Nullable HostedStore store) {
+        String listed = "replica " + replica.server() + " on S" + replica.machine()
+                + (servers.catalog().machine(replica.machine()).draining() ? " (drained)" : "") + ": "
+                + replica.stage().name().toLowerCase(Locale.ROOT)
+                + (replica.isLost() ? ", lost because " + replica.trouble() : "")
+                + (replica.isLeaving() ? ", leaving because " + replica.whyLeaving() : "");
+        if (store == null) {
+            return listed + "; does not run";
+        }
+        RaftStatus status = store.node().status();
+        return listed + "; " + status.role().name().toLowerCase(Locale.ROOT) + " in term " + status.term()
+                + ", has applied " + status.appliedIndex() + " of " + status.lastLogIndex() + " entries, "
+                + SimulatedServers.stateOf(store.data()) + ", members " + status.configuration();
+    }
+}

@@ -1,0 +1,261 @@
+package io.raftkv.jepsen.sim;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.workload.Attempt;
+import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.KeyspacesWorkload;
+import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.SimulatedCluster;
+import io.raftkv.raft.sim.Simulation;
+import io.raftkv.raft.sim.Target;
+import io.raftkv.raft.sim.Trace;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.Keyspace;
+import io.raftkv.server.keyspace.ControlSettings;
+import io.raftkv.server.keyspace.FirstKeyspace;
+import io.raftkv.server.state.MvccStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Key-value servers with several keyspaces. The catalog, the control plane, the hosts and the state machines are those
+ * of a real server. Routing is not: a request reaches a replica of its keyspace at once, if there is one.
+ */
+final class KeyspaceServers implements Servers<Attempt> {
+
+    private final Simulation simulation;
+    private final SimulatedServers first;
+    private final KeyspacesWorkload workload;
+    private final ControlSettings settings;
+    private final KeyspaceOperator operator;
+    private final KeyspaceLosses losses;
+    private final SortedMap<Long, KeyspaceMachine> machines = new TreeMap<>();
+
+    /** All keyspaces that have ever been in a catalog, by group. */
+    private final SortedMap<Long, SimulatedKeyspace> keyspaces = new TreeMap<>();
+
+    private final Map<String, Long> groupsByLabel = new HashMap<>();
+    private final Map<String, Integer> countsByName = new HashMap<>();
+
+    /** The newest catalog that any machine has applied, and the index of an entry that led to it. */
+    private Catalog catalog = Catalog.EMPTY;
+
+    private long catalogIndex;
+
+    /**
+     * Starts {@code nodes} machines. Three or five of them vote in the first keyspace, and the others join as learners.
+     */
+    KeyspaceServers(Simulation simulation, int nodes, Build build, Trace trace, KeyspacesWorkload workload) {
+        var random = simulation.random("settings of keyspaces");
+        this.simulation = simulation;
+        this.workload = workload;
+        this.first = new SimulatedServers(
+                simulation, nodes >= 5 && random.nextBoolean() ? 5 : Math.min(nodes, 3), build, trace);
+        // Both are so short that an ordinary fault makes the controller replace and balance replicas.
+        this.settings = new ControlSettings(
+                "", Duration.ofMillis(random.nextLong(1_500, 10_000)), Duration.ofMillis(random.nextLong(8_000)));
+        this.losses = new KeyspaceLosses(this);
+        cluster().ids().forEach(this::boot);
+        cluster().afterEachStart(this::boot);
+        this.operator = new KeyspaceOperator(simulation, this, nodes);
+    }
+
+    private void boot(long id) {
+        if (losses.isRetired(id)) {
+            return;
+        }
+        FirstKeyspace keyspace = firstKeyspaceOf(id);
+        MvccStore store = keyspace.store();
+        store.onCatalogChange(() -> {
+            noticeKeyspaces(store.catalog());
+            simulation.schedule(0, () -> keepIfNewer(store)); // its applied index is current by then
+        });
+        machines.computeIfAbsent(id, any -> new KeyspaceMachine(id, this, simulation.random("replicas of S" + id)))
+                .boot(config(), keyspace, settings);
+    }
+
+    FirstKeyspace firstKeyspaceOf(long id) {
+        return new FirstKeyspace(first.cluster().node(id), first.storeOf(id), first.replicated(id));
+    }
+
+    private void noticeKeyspaces(Catalog applied) {
+        for (Keyspace keyspace : applied.keyspaces()) {
+            if (!keyspaces.containsKey(keyspace.group())) {
+                int count = countsByName.merge(keyspace.name(), 1, Integer::sum);
+                String label = count == 1 ? keyspace.name() : keyspace.name() + "." + count;
+                keyspaces.put(
+                        keyspace.group(),
+                        new SimulatedKeyspace(label, keyspace.wantedReplicas(), losses::isLost, this::note));
+                groupsByLabel.put(label, keyspace.group());
+                workload.use(keyspace.name(), label);
+            }
+        }
+    }
+
+    private void keepIfNewer(MvccStore store) {
+        if (store.state().appliedIndex() > catalogIndex) {
+            catalogIndex = store.state().appliedIndex();
+            catalog = store.catalog();
+        }
+    }
+
+    // For the other classes about keyspaces.
+
+    /** The configuration of the first keyspace's server that has started last. */
+    RaftNodeConfig config() {
+        return first.config();
+    }
+
+    Catalog catalog() {
+        return catalog;
+    }
+
+    SimulatedKeyspace keyspace(long group) {
+        return Objects.requireNonNull(keyspaces.get(group));
+    }
+
+    /** The machines that have not been replaced or retired, whether they are members or not. */
+    List<KeyspaceMachine> machines() {
+        return machines.values().stream()
+                .filter(machine -> cluster().identityOf(machine.id()) == machine.id())
+                .filter(machine -> !losses.isRetired(machine.id()))
+                .toList();
+    }
+
+    /** The same, beginning with the first one of a target. Empty if the target hits none. */
+    List<KeyspaceMachine> machinesFrom(Target target) {
+        var all = new ArrayList<>(machines());
+        List<Long> hit = target.in(cluster());
+        int place = hit.isEmpty()
+                ? -1
+                : all.stream().map(KeyspaceMachine::id).toList().indexOf(hit.getFirst());
+        Collections.rotate(all, -place);
+        return place < 0 ? List.of() : all;
+    }
+
+    /** The members of the first keyspace; empty if it has no leader, or they are changing. */
+    Optional<Configuration> members() {
+        return cluster().leaders().stream()
+                .map(leader -> cluster().node(leader).status())
+                .max(Comparator.comparingLong(RaftStatus::term))
+                .filter(status -> status.configurationIsCommitted()
+                        && !status.configuration().isJoint())
+                .map(RaftStatus::configuration);
+    }
+
+    KeyspaceOperator operator() {
+        return operator;
+    }
+
+    KeyspaceLosses losses() {
+        return losses;
+    }
+
+    void note(String text) {
+        cluster().trace().note(simulation.now(), text);
+    }
+
+    /** Ends the run, also if the caller's exceptions are caught. */
+    void fail(AssertionError error) {
+        simulation.schedule(0, () -> {
+            throw error;
+        });
+    }
+
+    // For the run.
+
+    @Override
+    public SimulatedCluster<?> cluster() {
+        return first.cluster();
+    }
+
+    @Override
+    public CompletableFuture<Answer> ask(long server, Attempt attempt) {
+        String label = KeyspacesWorkload.labelOf(attempt);
+        if (label.equals(KeyspacesWorkload.FIRST)) {
+            return first.ask(server, attempt);
+        }
+        long group = groupsByLabel.getOrDefault(label, 0L);
+        return machinesFrom(new Target.Server(server)).stream()
+                .flatMap(machine -> machine.replicaOf(group).stream())
+                .findFirst()
+                .map(attempt.action())
+                .orElseGet(
+                        () -> CompletableFuture.failedFuture(new NotDoneException("no replica of " + label + " runs")));
+    }
+
+    @Override
+    public CompletableFuture<?> probe(long server) {
+        return first.probe(server);
+    }
+
+    @Override
+    public boolean accept(Fault fault) {
+        return losses.accept(fault);
+    }
+
+    @Override
+    public BooleanSupplier inject(Fault.OfService fault) {
+        return switch (fault) {
+            case Fault.AddKeyspace(var name) -> operator.add(name);
+            case Fault.RemoveKeyspace(var name) -> operator.remove(name);
+            case Fault.MoveReplica(var name, var to) -> operator.move(name, to);
+            case Fault.Drain(var target, var isActive) -> operator.drain(target, isActive);
+            case Fault.LoseMachine(var target) -> losses.loseMachine(target);
+            case Fault.LoseReplica(var name, var target) -> losses.loseReplica(name, target);
+            default -> first.inject(fault);
+        };
+    }
+
+    @Override
+    public void setPaused(List<Long> ids, boolean paused) {
+        first.setPaused(ids, paused);
+    }
+
+    /** Machines stay drained, so that the end of the run shows whether they are empty. */
+    @Override
+    public void heal() {
+        first.heal();
+    }
+
+    @Override
+    public @Nullable Verdict settle(Predicate<BooleanSupplier> await) {
+        var recovery = new KeyspaceRecovery(simulation, this, await);
+        Verdict refusal = recovery.run();
+        keyspaces.forEach((group, keyspace) -> {
+            Keyspace listed = catalog.keyspace(group);
+            if (listed == null || listed.founders().isEmpty()) {
+                workload.giveUp(keyspace.label());
+            }
+        });
+        return refusal;
+    }
+
+    @Override
+    public String stateOf(long server) {
+        return first.stateOf(server) + ", catalog "
+                + Integer.toHexString(first.storeOf(server).catalog().toString().hashCode());
+    }
+
+    @Override
+    public String differenceOf(List<Long> ids) {
+        return first.differenceOf(ids);
+    }
+}

@@ -1,0 +1,44 @@
+package io.raftkv.jepsen.mutant;
+
+import static io.raftkv.jepsen.mutant.Mutants.ofServer;
+import static io.raftkv.raft.mistake.Replacement.ofCore;
+
+import java.util.List;
+
+/** Mistakes in hosting, moving and deleting the replicas of keyspaces. */
+final class KeyspaceMistakes {
+
+    /** The first one is the quickest to find. */
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "a follower that rests is not woken when the machine of its leader falls silent",
+                    trial("none").seconds(4),
+                    3,
+                    ofCore("host.Heartbeats", "berth -> berth.heartbeatsChanged(entry.getKey())", "berth -> {}")),
+            Mutant.of(
+                    "the journal acknowledges entries without forcing them",
+                    trial("power-loss-all"),
+                    5,
+                    ofCore("storage.JournalFile", "file.force();\n        end = newEnd;", "end = newEnd;")),
+            Mutant.of(
+                    "a replica that has lost its data starts empty",
+                    trial("lose-replica"),
+                    3,
+                    ofServer("keyspace.LocalReplica", "suffer(keyspace, MISSING, now);", "site.create(replica);")),
+            Mutant.of(
+                    "a move removes the old voter before the new one votes",
+                    trial("drain"),
+                    3,
+                    ofServer("keyspace.GroupStep", "others.size() >= keyspace.wantedReplicas()", "!others.isEmpty()")),
+            Mutant.of(
+                    "a replica that has moved away leaves its data behind",
+                    trial("move-replica"),
+                    3,
+                    ofServer("keyspace.CatalogFollower", "site.delete(replica);", "")));
+
+    private KeyspaceMistakes() {}
+
+    private static Trial trial(String faults) {
+        return Trial.of("keyspaces", faults).nodes(4);
+    }
+}
