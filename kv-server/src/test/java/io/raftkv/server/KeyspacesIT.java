@@ -196,6 +196,7 @@ class KeyspacesIT {
         var stream = watch(channel(from, "events.kv.example"));
         var writer = KvClient.withSession(config("events", List.of(from)));
         clients.add(writer);
+        var resumed = writer.watch(Watch.of("after"));
         long before = writer.put("count", "").header().revision();
         var isMoved = new AtomicBoolean();
         var writes = CompletableFuture.supplyAsync(() -> {
@@ -215,6 +216,9 @@ class KeyspacesIT {
 
         int count = writes.join();
         assertThat(writer.get("count").header().revision()).isEqualTo(before + count);
+        writer.put("after", "the move");
+        assertThat(resumed.next().events()).hasSize(1);
+        resumed.close();
         await().until(() -> withoutEvents().equals(from));
         assertThat(Scrape.of(from).values("raftkv_keyspace_db_bytes", "keyspace=\"events\""))
                 .isEmpty();

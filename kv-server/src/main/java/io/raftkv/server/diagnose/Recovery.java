@@ -28,10 +28,12 @@ final class Recovery {
     static List<Finding> judge(List<Directory> directories) {
         var recovery = new Recovery();
         directories.forEach(recovery::describe);
-        recovery.compare(directories.stream()
+        var intact = directories.stream()
                 .filter(Intact.class::isInstance)
                 .map(Intact.class::cast)
-                .toList());
+                .toList();
+        recovery.compare(intact);
+        recovery.mentionKeyspaces(intact);
         return recovery.findings;
     }
 
@@ -63,11 +65,19 @@ final class Recovery {
                         intact.path() + " is intact: " + intact.owner() + "; the store has revision "
                                 + intact.revision() + " and entry " + intact.appliedIndex() + ", the log ends at entry "
                                 + intact.lastEntry().index() + " of term "
-                                + intact.lastEntry().term()
-                                + (intact.hasKeyspaces()
-                                        ? ". The other keyspaces, in 'keyspaces', were not examined"
-                                        : ""),
+                                + intact.lastEntry().term(),
                         "");
+        }
+    }
+
+    private void mentionKeyspaces(List<Intact> all) {
+        var carriers = all.stream().filter(Intact::hasKeyspaces).toList();
+        if (!carriers.isEmpty()) {
+            report(
+                    Problem.RECOVERY,
+                    "only the first keyspace was examined, not the others in " + paths(carriers),
+                    "a server checks them when it starts. A snapshot of the first keyspace does not contain them, so"
+                            + " before you give up a cluster, save each with 'kvctl --keyspace NAME snapshot save'");
         }
     }
 
