@@ -32,8 +32,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * The gRPC services of one keyspace: those of etcd, and sessions. Also opens what these services need in addition to the
- * {@link KeyspaceReplica}.
+ * The gRPC services of one keyspace: those of etcd, and sessions. Also opens what these services need in addition to
+ * the {@link KeyspaceReplica}.
  */
 final class ClientServices {
 

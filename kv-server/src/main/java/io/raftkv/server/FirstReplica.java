@@ -54,8 +54,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * This machine's replica of the keyspace that every cluster has. The members of that keyspace are the cluster's machines,
- * and it has its own files and threads.
+ * This machine's replica of the keyspace that every cluster has. The members of that keyspace are the cluster's
+ * machines, and it has its own files and threads.
  *
  * <p>{@code <data-dir>/raft} holds the log, {@code <data-dir>/store} the keys and values that result from applying it.
  */

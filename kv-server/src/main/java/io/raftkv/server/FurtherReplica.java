@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * This machine's replica of a keyspace besides the first. A machine may have hundreds, so its caches, windows and log are
- * small, and it has no thread.
+ * This machine's replica of a keyspace besides the first. A machine may have hundreds, so its caches, windows and log
+ * are small, and it has no thread.
  */
 final class FurtherReplica {
 

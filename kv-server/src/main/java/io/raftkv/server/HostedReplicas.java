@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This machine's replicas of the keyspaces besides the first. {@code <data-dir>/keyspaces/raft} holds their logs and the
- * journal, {@code <data-dir>/keyspaces/store} their keys and values. Both are created with the first replica.
+ * This machine's replicas of the keyspaces besides the first. {@code <data-dir>/keyspaces/raft} holds their logs and
+ * the journal, {@code <data-dir>/keyspaces/store} their keys and values. Both are created with the first replica.
  *
  * <p>Only one thread at a time may change the replicas.
  */

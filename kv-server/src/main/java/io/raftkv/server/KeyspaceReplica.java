@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * This machine's replica of one keyspace, whether the first or a further one: its store, the node that applies the log to
- * it, and the loops that keep it in order. {@link ClientServices} offers it to clients.
+ * This machine's replica of one keyspace, whether the first or a further one: its store, the node that applies the log
+ * to it, and the loops that keep it in order. {@link ClientServices} offers it to clients.
  *
  * @param allowance what the machine gives to this replica
  * @param node applies the log to the store

@@ -362,7 +362,9 @@ public final class ClientPorts implements AutoCloseable {
         }
     }
 
-    /** Waits until all connections are closed and the calls of other machines have ended, but at most for {@code time}. */
+    /**
+     * Waits until all connections are closed and the calls of other machines have ended, but at most for {@code time}.
+     */
     private void awaitTermination(Duration time) throws InterruptedException {
         long deadline = System.nanoTime() + time.toNanos();
         for (var server : servers) {

@@ -35,8 +35,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the calls of clients on to machines that have a replica of their keyspace; see {@link ForwardingService} for the
- * other end. It has its own connections, opened when they are first needed, so no client delays a message of Raft.
+ * Passes the calls of clients on to machines that have a replica of their keyspace; see {@link ForwardingService} for
+ * the other end. It has its own connections, opened when they are first needed, so no client delays a message of Raft.
  * Thread-safe.
  */
 public final class Forwarder implements AutoCloseable {
@@ -144,7 +144,9 @@ public final class Forwarder implements AutoCloseable {
                 () -> answer.completeExceptionally(new TimeoutException()));
     }
 
-    /** Tries the machines of a keyspace in turn, again and again, until the patience has run out. One step at a time. */
+    /**
+     * Tries the machines of a keyspace in turn, again and again, until the patience has run out. One step at a time.
+     */
     final class Search {
         private final long group;
         private final long giveUpAt = System.nanoTime() + patience.toNanos();

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas on this machine that serve clients, without the first keyspace. Their calls are limited together, and also
- * for each keyspace, so none can take the share of all others or of the first. Thread-safe.
+ * The replicas on this machine that serve clients, without the first keyspace. Their calls are limited together, and
+ * also for each keyspace, so none can take the share of all others or of the first. Thread-safe.
  */
 public final class LocalKeyspaces {
 

@@ -21,7 +21,9 @@ import io.raftkv.server.state.MvccStore;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** etcd's Cluster service for a keyspace besides the first. Its members are its replicas, which the catalog determines. */
+/**
+ * etcd's Cluster service for a keyspace besides the first. Its members are its replicas, which the catalog determines.
+ */
 public final class ReplicasService extends ClusterGrpc.ClusterImplBase {
 
     private final String keyspace;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Leads each request to its keyspace: to the first, to a replica on this machine, or to another machine. Thread-safe.
  *
- * <p>A request for the first keyspace costs a look at its headers. One for a local replica also costs two lookups in hash
- * maps.
+ * <p>A request for the first keyspace costs a look at its headers. One for a local replica also costs two lookups in
+ * hash maps.
  */
 public final class Routes {
 

@@ -55,8 +55,8 @@ import org.slf4j.LoggerFactory;
  * JSON web tokens with the claims of etcd: {@code username}, {@code revision} (the auth revision), and {@code exp}. All
  * members have the same keys, so each accepts the tokens of the others, and of any program with the private key.
  *
- * <p>All keyspaces have the same keys, too. So the tokens of a keyspace besides the first have the claim {@code keyspace},
- * which is its cluster id in hexadecimal.
+ * <p>All keyspaces have the same keys, too. So the tokens of a keyspace besides the first have the claim {@code
+ * keyspace}, which is its cluster id in hexadecimal.
  */
 final class JwtTokens implements Tokens {
     private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);

@@ -32,7 +32,9 @@ public record ClientLimits(int maxWaitingRequests, int maxOpenStreams, int maxWa
         Flag.requireAtLeastOne("--max-watches-per-connection", maxWatchesPerConnection);
     }
 
-    /** The limits of each keyspace besides the first: a quarter of the requests and streams that they may have together. */
+    /**
+     * The limits of each keyspace besides the first: a quarter of the requests and streams that they may have together.
+     */
     public ClientLimits ofOneKeyspace() {
         return new ClientLimits(
                 Math.ceilDiv(maxWaitingRequests, 4),
