@@ -13,6 +13,7 @@
  * <tr><td>{@code mvcc}</td><td>revisions, ranges, transactions, compaction; the records of leases, and the deletion of
  *     their keys</td></tr>
  * <tr><td>{@code rights}</td><td>users, roles, and who may do what</td></tr>
+ * <tr><td>{@code catalog}</td><td>the list of keyspaces and their replicas</td></tr>
  * <tr><td>{@code state}</td><td>what the log entries change: the state machine, with the records of users,
  *     sessions, members and alarms</td></tr>
  * <tr><td>{@code bbolt}, {@code backup}</td><td>etcd's file format, and backups in it</td></tr>
@@ -24,7 +25,9 @@
  * <tr><td>{@code watch}, {@code lease}, {@code lock}, {@code auth}</td><td>as their names say; {@code auth} is about logins
  *     </td></tr>
  * <tr><td>{@code upkeep}</td><td>alarms, automatic compaction, comparison of the members' data, disks, certificates</td></tr>
- * <tr><td>{@code api}</td><td>the gRPC services, which only translate, and the ports for clients</td></tr>
+ * <tr><td>{@code keyspace}</td><td>places and moves the replicas of keyspaces</td></tr>
+ * <tr><td>{@code api}</td><td>the gRPC services, which only translate, the ports for clients, and the routes to
+ *     keyspaces</td></tr>
  * <tr><td>{@code server} itself</td><td>starts and stops all of this</td></tr>
  * <tr><td>{@code backup.command}, {@code localcluster}, {@code rehearsal}</td><td>programs: {@code kvutl}, {@code cluster},
  *     and the preparation of the first start</td></tr>
