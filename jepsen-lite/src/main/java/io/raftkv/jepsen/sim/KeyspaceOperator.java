@@ -62,7 +62,7 @@ final class KeyspaceOperator {
         this.servers = servers;
         this.random = simulation.random("operator");
         this.nodes = nodes;
-        for (long id = servers.cluster().ids().size() + 1; id <= nodes; id++) {
+        for (long id = servers.cluster().ids().size() + 1L; id <= nodes; id++) {
             addLearner(id);
         }
         var added = KeyspacesWorkload.NAMES.stream().map(this::add).toList();

@@ -61,21 +61,17 @@ public final class Whereabouts {
     }
 
     /** The keyspace with this name, as far as this machine has applied the catalog; null if there is none. */
+    @SuppressWarnings("ReferenceEquality") // comparing the contents would take longer than the request
     @Nullable
     Keyspace find(String name) {
         var known = index;
         var catalog = store.catalog();
-        // By identity, because comparing the contents would take longer than the request.
-        if (!isSame(known.catalog(), catalog)) {
+        if (known.catalog() != catalog) {
             known = new Index(
                     catalog, catalog.keyspaces().stream().collect(Collectors.toMap(Keyspace::name, each -> each)));
             index = known;
         }
         return known.byName().get(name);
-    }
-
-    private static boolean isSame(Object one, Object other) {
-        return one == other;
     }
 
     /** Whether this machine has a replica of the keyspace that is not being moved away. */

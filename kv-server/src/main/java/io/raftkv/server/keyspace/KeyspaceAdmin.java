@@ -138,7 +138,7 @@ public final class KeyspaceAdmin {
                         .thenComparing(replica -> !keyspace.votes(replica))
                         .thenComparing(replica -> !layout.works(replica))
                         .thenComparing(replica -> layout.machineOf(replica).draining())
-                        .thenComparing(replica -> layout.replicasOn(replica.machine()))
+                        .thenComparingInt(replica -> layout.replicasOn(replica.machine()))
                         .thenComparing(replica -> replica.server() != keyspace.leader()))
                 .orElse(null);
     }

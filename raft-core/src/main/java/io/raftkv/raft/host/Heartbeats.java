@@ -129,7 +129,7 @@ final class Heartbeats implements LoopBody {
     /** Returns whether any host is not silent. */
     private synchronized boolean noticeSilence(long now) {
         boolean hearsAny = false;
-        for (var entry : heard.entrySet()) {
+        for (var entry : List.copyOf(heard.entrySet())) {
             Heard last = entry.getValue();
             if (last.isRecent() && now - last.at() >= config.electionTimeout().toNanos() / 2) {
                 heard.put(entry.getKey(), new Heard(last.at(), List.of(), Map.of(), false));

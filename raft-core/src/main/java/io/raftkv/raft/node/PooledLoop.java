@@ -15,7 +15,6 @@ final class PooledLoop extends SystemLoop {
 
     private final Executor pool;
     private final ScheduledExecutorService timer;
-    private final Runnable oneTurn = () -> takeTurns(1);
 
     /** Guarded by this object's lock. */
     private @Nullable Future<?> alarm;
@@ -40,7 +39,7 @@ final class PooledLoop extends SystemLoop {
 
     @Override
     void callThread() {
-        pool.execute(oneTurn);
+        pool.execute(() -> takeTurns(1));
     }
 
     @Override

@@ -86,8 +86,7 @@ public final class KeyspacesCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void say(String format, Object... values) {
-        String line = String.format(Locale.ROOT, format, values);
+    private void say(String line) {
         lines.add("* " + line);
         System.err.println(line);
     }
@@ -97,9 +96,12 @@ public final class KeyspacesCommand implements Callable<Integer> {
         var before = servers.use();
         Thread.sleep(plan.settle());
         var used = servers.use().since(before);
-        say(
+        say(String.format(
+                Locale.ROOT,
                 "Idle %s: %.3f processors and %.0f MiB in all.",
-                when, (double) used.cpuNanos() / plan.settle().toNanos(), used.residentBytes() / (1 << 20));
+                when,
+                (double) used.cpuNanos() / plan.settle().toNanos(),
+                used.residentBytes() / (1 << 20)));
     }
 
     private void create(KvClient client, ClosedLoop load) throws InterruptedException {
@@ -117,11 +119,12 @@ public final class KeyspacesCommand implements Callable<Integer> {
             }
             seconds[i] = (System.nanoTime() - begin) / 1e9;
         }
-        say(
+        say(String.format(
+                Locale.ROOT,
                 "From adding a keyspace to its first put: %.2f s for the first one, %.2f s in the median, %.2f s at most.",
                 seconds[0],
                 Samples.median(seconds),
-                Arrays.stream(seconds).max().orElseThrow());
+                Arrays.stream(seconds).max().orElseThrow()));
     }
 
     /** Each keyspace at each server that has a replica of it, so that no call is forwarded. */
