@@ -54,6 +54,29 @@ class KeyspacesTest {
         assertThat(SimulatedWorld.run(spec, FAULTS, Build.CORRECT).history()).isEqualTo(result.history());
     }
 
+    /** S5 is known to be silent, and S4 is not yet, so the second {@code events} begins on S3 and S4. */
+    @Test
+    void keyspaceThatBeginsOnADeadMachineServesBeforeThatMachineReturns() {
+        var faults = Schedule.parse("""
+                2000ms kill start kill S5
+                9000ms drain start drain S1 on
+                9000ms drain start drain S2 on
+                9000ms renew-keyspace start remove-keyspace events
+                10000ms kill start kill S4
+                10100ms renew-keyspace start add-keyspace events
+                12000ms drain end drain all off
+                """);
+        var spec = new TestSpec("keyspaces", "none", 5, 3, 20, Duration.ofSeconds(24), 1);
+
+        TestResult result = SimulatedWorld.run(spec, faults, Build.CORRECT);
+
+        assertThat(result.findings()).allMatch(finding -> finding.verdict() instanceof Verdict.Valid);
+        assertThat(result.history().operations())
+                .anyMatch(operation -> operation.outcome() == EventType.OK
+                        && operation.invocation().key().startsWith("events.2/")
+                        && operation.completion().timeNanos() < spec.time().toNanos());
+    }
+
     @Test
     void faultsOfKeyspacesAreDrawnAndReadAsTheyWereWritten() {
         var tests =

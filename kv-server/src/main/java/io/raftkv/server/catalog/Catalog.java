@@ -92,6 +92,19 @@ public final class Catalog {
         return known == null ? Machine.unknown(id) : known;
     }
 
+    /**
+     * Whether a keyspace needs founders: it has none, or too many of them cannot start. A founder that is still planned
+     * has never run. So if the others are no majority, the group has never had a leader, and it has no data to lose.
+     */
+    public boolean needsFounders(Keyspace keyspace) {
+        long absent = keyspace.replicas().stream()
+                .filter(replica -> keyspace.votes(replica) && replica.stage() == Assignment.Stage.PLANNED)
+                .filter(founder ->
+                        founder.isLost() || !machine(founder.machine()).isUp())
+                .count();
+        return 2 * absent >= keyspace.founders().size();
+    }
+
     long lastId() {
         return lastId;
     }

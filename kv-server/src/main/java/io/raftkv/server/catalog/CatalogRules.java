@@ -68,10 +68,10 @@ record CatalogRules(Catalog catalog) {
                 0);
     }
 
-    /** Happens only once: a second set of founders would be a second, empty keyspace. */
+    /** New founders are a new, empty group, so they replace only one that has never had a leader. */
     private Keyspace found(CatalogChange.Found found) {
         Keyspace old = keyspace(found.getGroup());
-        require(old.founders().isEmpty(), FAILED_PRECONDITION, "keyspace " + old.name() + " is already placed");
+        require(catalog.needsFounders(old), FAILED_PRECONDITION, "keyspace " + old.name() + " is already placed");
         require(
                 found.getMachinesCount() >= 1 && found.getMachinesCount() <= old.wantedReplicas(),
                 INVALID_ARGUMENT,

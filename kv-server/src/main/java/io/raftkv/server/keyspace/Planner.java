@@ -81,7 +81,7 @@ final class Planner {
 
     /** A majority of the replicas is enough to begin with. The others are added when there is a place for them. */
     private void found(Keyspace keyspace) {
-        if (!keyspace.founders().isEmpty()) {
+        if (!layout.catalog().needsFounders(keyspace)) {
             return;
         }
         var chosen = new ArrayList<Machine>();
@@ -109,7 +109,7 @@ final class Planner {
 
     /** New replicas copy the data of the others, so nothing helps a keyspace that has no majority. */
     private void repair(Keyspace keyspace) {
-        if (keyspace.founders().isEmpty()) {
+        if (layout.catalog().needsFounders(keyspace)) {
             return;
         }
         if (!layout.hasMajority(keyspace)) {

@@ -59,7 +59,7 @@ record StatusReport(Layout layout, Plan plan) {
     }
 
     private Condition conditionOf(Keyspace keyspace) {
-        if (!keyspace.founders().isEmpty() && !layout.hasMajority(keyspace)) {
+        if (!layout.catalog().needsFounders(keyspace) && !layout.hasMajority(keyspace)) {
             return Condition.NO_MAJORITY;
         }
         if (keyspace.term() == 0) {

@@ -56,6 +56,22 @@ class CatalogTest {
     }
 
     @Test
+    void keyspaceGetsOtherFoundersOnlyIfItCanNeverHaveHadALeader() throws Exception {
+        make(Changes.report(2, 3, Event.CREATED), Changes.judge(2, Machine.Health.SILENT));
+
+        make(Changes.found(2, List.of(1L, 3L)));
+
+        assertThat(store.catalog().keyspace(2).founders()).containsOnlyKeys(5L, 6L);
+        assertThat(refusalOf(Changes.report(2, 4, Event.CREATED))).isEqualTo("the replica was removed");
+        make(
+                Changes.report(2, 5, Event.CREATED),
+                Changes.report(2, 6, Event.CREATED),
+                Changes.lost(2, 5, "its data is missing"),
+                Changes.judge(3, Machine.Health.GONE));
+        assertThat(refusalOf(Changes.found(2, List.of(1L, -4L)))).isEqualTo("keyspace a is already placed");
+    }
+
+    @Test
     void catalogIsStoredWithoutChangingTheRevisionOrTheHash() throws Exception {
         make(
                 Changes.moveByHand(2, 3, -4),

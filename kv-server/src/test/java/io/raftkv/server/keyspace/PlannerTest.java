@@ -118,6 +118,22 @@ class PlannerTest {
         assertThat(cluster.notes()).containsExactly("a: has no majority; bring its machines back, or remove it");
     }
 
+    @Test
+    void keyspaceThatWasPlacedOnADeadMachineIsPlacedAgain() {
+        var cluster = Cluster.of(3);
+        cluster.apply(Changes.judge(3, Health.SILENT));
+        cluster.apply(Changes.add("a", 3, 0));
+        cluster.plan().steps().forEach(cluster::apply);
+        cluster.apply(Changes.judge(2, Health.SILENT));
+        assertThat(cluster.notes()).singleElement().asString().startsWith("a: cannot start: it needs 2 running");
+
+        cluster.apply(Changes.judge(3, Health.UP));
+        cluster.settle();
+
+        assertThat(cluster.machinesOf("a")).containsExactlyInAnyOrder(1L, 3L);
+        assertThat(cluster.catalog.named("a").term()).isPositive();
+    }
+
     @Property(tries = 60)
     void afterAnyEventsThePlansEndWithReplicasApartAndDrainedMachinesEmptyIfThereIsAPlace(@ForAll long seed) {
         var random = new SplittableRandom(seed);
