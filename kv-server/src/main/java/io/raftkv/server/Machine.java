@@ -6,6 +6,7 @@ import io.raftkv.raft.transport.GrpcTransport;
 import io.raftkv.raft.transport.GrpcTransportConfig;
 import io.raftkv.server.api.PeerDiscoveryService;
 import io.raftkv.server.auth.Tokens;
+import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.PeerClient;
@@ -34,9 +35,6 @@ record Machine(
         PeerClient peers,
         Tokens tokens) {
 
-    /** The Raft group of the first keyspace. */
-    private static final long GROUP = 1;
-
     /**
      * The maximum size of a message between members: the largest request that any member may have accepted, plus what a
      * leader sends at once. It does not depend on this member's flags, because a request accepted under a larger {@code
@@ -60,7 +58,7 @@ record Machine(
                 .toList();
         // The map of peers is empty, because the node takes their addresses from the Raft configuration.
         var transport = new GrpcTransport(
-                GrpcTransportConfig.of(identity.clusterId(), GROUP, identity.memberId(), listen, Map.of())
+                GrpcTransportConfig.of(identity.clusterId(), Catalog.FIRST_GROUP, identity.memberId(), listen, Map.of())
                         .withLimits(MAX_PEER_MESSAGE_BYTES, MAX_QUEUED_BYTES_PER_PEER)
                         .withSecurity(config.peerSecurity())
                         .withServices(services),
