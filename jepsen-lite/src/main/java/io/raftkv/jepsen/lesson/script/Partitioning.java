@@ -186,7 +186,7 @@ public final class Partitioning implements Lesson {
         move.handOver();
         lost.turnsOut(
                 anna.scan(1, move.days()).days().size() == move.days() ? "none" : "some that she wrote during the move",
-                "Nothing was copied beside the log. S4 has received the old entries and the new ones in one order, like"
+                "All the data came through the log. S4 has received the old entries and the new ones in one order, like"
                         + " any follower that lags.");
         scene.judge(new SetChecker(), "add", "read");
     }
