@@ -601,6 +601,8 @@
                   <configuration>
                     <fork>true</fork>
                     <compilerArgs combine.children="append">
+                      <!-- A broken link would otherwise show only when a user installs the libraries. -->
+                      <arg>-Xdoclint:reference/protected</arg>
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

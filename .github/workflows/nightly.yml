@@ -434,3 +434,4 @@ jobs:
           for part in checks life; do
             sudo env "PATH=$PATH:$RUNNER_TEMP/mamba/bin" "JAVA_HOME=$JAVA_HOME" "TOOLS=$RUNNER_TEMP/tools" .ci/kubernetes/run $part
           done
+      - run: PATH="$PATH:$RUNNER_TEMP/tools/bin" .ci/kubernetes/keyspaces

@@ -70,7 +70,7 @@ final class FirstReplica {
     /** Further logins are refused. Clients would give up before these are checked. */
     private static final int MAX_WAITING_PASSWORDS = 200;
 
-    private final Machine machine;
+    private final ThisMachine machine;
     private final ServerConfig config;
     private final ClusterIdentity identity;
     private final OpenParts parts;
@@ -88,7 +88,7 @@ final class FirstReplica {
      *
      * @param waitingPorts tell clients what the server is waiting for
      */
-    FirstReplica(Machine machine, Enrolment enrolment, WaitingPorts waitingPorts, OpenParts parts) {
+    FirstReplica(ThisMachine machine, Enrolment enrolment, WaitingPorts waitingPorts, OpenParts parts) {
         this.machine = machine;
         this.config = machine.config();
         this.identity = machine.identity();

@@ -38,7 +38,7 @@ final class FurtherKeyspaces {
 
     private static final int PROCESSORS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
-    private final Machine machine;
+    private final ThisMachine machine;
     private final FirstReplica first;
     private final LocalKeyspaces local;
     private final ObservedCalls observer;
@@ -59,7 +59,7 @@ final class FurtherKeyspaces {
      * @throws io.raftkv.raft.storage.StorageException if the data of the replicas exists, but cannot be used
      */
     FurtherKeyspaces(
-            Machine machine, FirstReplica first, LocalKeyspaces local, ObservedCalls observer, OpenParts parts) {
+            ThisMachine machine, FirstReplica first, LocalKeyspaces local, ObservedCalls observer, OpenParts parts) {
         this.machine = machine;
         this.first = first;
         this.local = local;

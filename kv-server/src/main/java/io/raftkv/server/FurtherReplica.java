@@ -59,7 +59,7 @@ final class FurtherReplica {
     /** How long the size of the store is watched after a write. Longer than a cleared alarm stays cleared. */
     private static final long QUOTA_WATCH_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private final Machine machine;
+    private final ThisMachine machine;
     private final ServerConfig config;
     private final Whereabouts whereabouts;
     private final String name;
@@ -74,7 +74,7 @@ final class FurtherReplica {
 
     /** Starts the node and its upkeep. Adds everything that must be closed to {@code parts}. */
     FurtherReplica(
-            Machine machine,
+            ThisMachine machine,
             Whereabouts whereabouts,
             Launch launch,
             OrderedStore data,

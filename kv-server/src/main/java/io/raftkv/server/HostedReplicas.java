@@ -55,7 +55,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     /** What the replicas share, and the parts that {@link #close} closes after them. */
     private record Shared(RaftHost host, SharedRocks rocks, SharedChores chores, OpenParts parts) {}
 
-    private final Machine machine;
+    private final ThisMachine machine;
     private final Environment environment;
     private final Opener opener;
     private final Path directory;
@@ -69,7 +69,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
      *
      * @param environment its loops share their threads
      */
-    HostedReplicas(Machine machine, Environment environment, Opener opener) {
+    HostedReplicas(ThisMachine machine, Environment environment, Opener opener) {
         this.machine = machine;
         this.environment = environment;
         this.opener = opener;
@@ -101,10 +101,9 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     }
 
     private Shared open(OpenParts parts) {
-        var timers = machine.config().timers();
         var config = HostConfig.of(
                         machine.identity().clusterId(), machine.identity().memberId())
-                .withTimers(timers.electionTimeout(), timers.heartbeatInterval());
+                .withElectionTimeout(machine.config().timers().electionTimeout());
         var rocks = parts.add(SharedRocks.open(directory.resolve("store")));
         var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
         var unused = host.failure().whenComplete((none, cause) -> fail(cause));

@@ -112,8 +112,8 @@ public final class KvServer implements AutoCloseable {
         var discovery = new PeerDiscoveryService(identity, clock);
         var local = new LocalKeyspaces(config.clientConnections().limits());
         var forwarding = new ForwardingService(local, () -> ThreadShare.pool("forwarded", 1));
-        var transport = parts.add(Machine.transport(config, identity, List.of(discovery, forwarding), meters));
-        var machine = new Machine(config, identity, clock, meters, transport, discovery, peerClient, tokens);
+        var transport = parts.add(ThisMachine.transport(config, identity, List.of(discovery, forwarding), meters));
+        var machine = new ThisMachine(config, identity, clock, meters, transport, discovery, peerClient, tokens);
 
         var first = new FirstReplica(machine, enrolment, waitingPorts, parts);
         var node = first.replica().node();
@@ -182,7 +182,7 @@ public final class KvServer implements AutoCloseable {
         return new AdjustableClock(System::nanoTime);
     }
 
-    private static HttpEndpoints pages(FirstReplica first, Machine machine) {
+    private static HttpEndpoints pages(FirstReplica first, ThisMachine machine) {
         var pages = new HashMap<>(first.healthPages());
         pages.put("/version", new VersionPage(Version.API, Version.own(), Commit.id()));
         pages.put("/metrics", new MetricsPage(machine.meters()));

@@ -37,7 +37,31 @@ public record ReportInput(
         Map<String, String> logs,
         KeyVersions versions) {
 
-    /** Creates an input without logs and versions. */
+    /** Creates an input without versions. */
+    public ReportInput(
+            String title,
+            List<Finding> findings,
+            Map<String, String> configuration,
+            String reproduction,
+            Map<String, String> furtherCommands,
+            History history,
+            MessageDiagram messageDiagram,
+            String recording,
+            Map<String, String> logs) {
+        this(
+                title,
+                findings,
+                configuration,
+                reproduction,
+                furtherCommands,
+                history,
+                messageDiagram,
+                recording,
+                logs,
+                KeyVersions.NONE);
+    }
+
+    /** Creates an input without logs. */
     public ReportInput(
             String title,
             List<Finding> findings,
@@ -56,8 +80,7 @@ public record ReportInput(
                 history,
                 messageDiagram,
                 recording,
-                Map.of(),
-                KeyVersions.NONE);
+                Map.of());
     }
 
     /** Creates an input without a recording. */

@@ -65,7 +65,7 @@ final class KeyspaceMachine implements LocalReplicas {
         running.clear();
         Environment environment = cluster.environment(id);
         var hostConfig = HostConfig.of(config.clusterId(), id)
-                .withTimers(config.raft().electionTimeout(), config.raft().heartbeatInterval())
+                .withElectionTimeout(config.raft().electionTimeout())
                 .withJournal(new StorageOptions(1L << random.nextInt(14, 18), 4 << 10)); // so that it fills up
         try {
             host = RaftHost.open(hostConfig, environment, disk());

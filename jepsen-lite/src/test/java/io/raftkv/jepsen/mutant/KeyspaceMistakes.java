@@ -21,6 +21,14 @@ final class KeyspaceMistakes {
                     5,
                     ofCore("storage.JournalFile", "file.force();\n        end = newEnd;", "end = newEnd;")),
             Mutant.of(
+                    "recovery gives each replica the journal's entries of all keyspaces",
+                    trial("power-loss-all"),
+                    5,
+                    ofCore(
+                            "host.ReplicaDirectories",
+                            "recover(its.getKey(), its.getValue());",
+                            "recover(its.getKey(), batches);")),
+            Mutant.of(
                     "a replica that has lost its data starts empty",
                     trial("lose-replica"),
                     3,

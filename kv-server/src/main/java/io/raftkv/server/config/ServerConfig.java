@@ -308,7 +308,49 @@ public record ServerConfig(
         public static final Upkeep DEFAULTS = new Upkeep(0, Retention.EVERYTHING, Duration.ZERO, false);
     }
 
-    /** Settings with the default limits for slow requests and for keyspaces, and without an audit log. */
+    /** Settings with the defaults for keyspaces. */
+    public ServerConfig(
+            String name,
+            Path dataDir,
+            Urls client,
+            Urls peer,
+            PeerSecurity peerSecurity,
+            ClientSecurity clientSecurity,
+            ClientConnections clientConnections,
+            InitialCluster cluster,
+            Timers timers,
+            Limits limits,
+            LogKeeping logKeeping,
+            List<Url> metricsUrls,
+            LogLevel logLevel,
+            FaultInjection faultInjection,
+            Upkeep upkeep,
+            Auth auth,
+            @Nullable Path traceFile,
+            RequestLogs requestLogs) {
+        this(
+                name,
+                dataDir,
+                client,
+                peer,
+                peerSecurity,
+                clientSecurity,
+                clientConnections,
+                cluster,
+                timers,
+                limits,
+                logKeeping,
+                metricsUrls,
+                logLevel,
+                faultInjection,
+                upkeep,
+                auth,
+                traceFile,
+                requestLogs,
+                KeyspaceSettings.DEFAULTS);
+    }
+
+    /** Settings with the default limits for slow requests, and without an audit log. */
     public ServerConfig(
             String name,
             Path dataDir,
@@ -345,8 +387,7 @@ public record ServerConfig(
                 upkeep,
                 auth,
                 traceFile,
-                RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS);
+                RequestLogs.DEFAULTS);
     }
 
     /** Settings with the defaults for upkeep. */

@@ -8,13 +8,14 @@ import java.time.Duration;
  *
  * @param clusterId id of the cluster, not 0; also the {@code clusterId} of all its nodes
  * @param self id of this host, which is its id in the shared transport; not 0
- * @param electionTimeout the shortest election timeout of its groups. A host that is silent for half of it wakes them
- * @param heartbeatInterval how often it sends a heartbeat to each host; positive, and below the election timeout. Groups
- *     rest only if it is well below half of that timeout
+ * @param electionTimeout the shortest election timeout of its groups, at least 1 ms. The host sends five heartbeats in
+ *     this time to each other host, and wakes the groups of one that is silent for half of it
  * @param journal the size of the journal at which all logs are forced and it begins anew, and the steps in which it grows
  */
-public record HostConfig(
-        long clusterId, long self, Duration electionTimeout, Duration heartbeatInterval, StorageOptions journal) {
+public record HostConfig(long clusterId, long self, Duration electionTimeout, StorageOptions journal) {
+
+    /** Few, because they are all that idle groups cost. If they are late, the groups only wake up. */
+    private static final int HEARTBEATS_PER_TIMEOUT = 5;
 
     /**
      * Checks the values.
@@ -25,29 +26,27 @@ public record HostConfig(
         if (clusterId == 0 || self == 0) {
             throw new IllegalArgumentException("clusterId and self must not be 0");
         }
-        if (!heartbeatInterval.isPositive() || heartbeatInterval.compareTo(electionTimeout) >= 0) {
-            throw new IllegalArgumentException("heartbeatInterval is " + heartbeatInterval
-                    + ", but must be positive and below the electionTimeout of " + electionTimeout);
+        if (electionTimeout.toMillis() < 1) {
+            throw new IllegalArgumentException("electionTimeout is " + electionTimeout + ", but must be at least 1 ms");
         }
     }
 
-    /** The default timers of a node, 1 s and 100 ms, and a journal of 32 MiB. */
+    /** A node's default election timeout of 1 s, and a journal of 32 MiB. */
     public static HostConfig of(long clusterId, long self) {
-        return new HostConfig(
-                clusterId,
-                self,
-                Duration.ofSeconds(1),
-                Duration.ofMillis(100),
-                new StorageOptions(32L << 20, 1L << 20));
+        return new HostConfig(clusterId, self, Duration.ofSeconds(1), new StorageOptions(32L << 20, 1L << 20));
     }
 
-    /** This configuration with other timers. */
-    public HostConfig withTimers(Duration newElectionTimeout, Duration newHeartbeatInterval) {
-        return new HostConfig(clusterId, self, newElectionTimeout, newHeartbeatInterval, journal);
+    /** This configuration with another election timeout. */
+    public HostConfig withElectionTimeout(Duration newElectionTimeout) {
+        return new HostConfig(clusterId, self, newElectionTimeout, journal);
+    }
+
+    Duration heartbeatInterval() {
+        return electionTimeout.dividedBy(HEARTBEATS_PER_TIMEOUT);
     }
 
     /** This configuration with other sizes of the journal. */
     public HostConfig withJournal(StorageOptions newJournal) {
-        return new HostConfig(clusterId, self, electionTimeout, heartbeatInterval, newJournal);
+        return new HostConfig(clusterId, self, electionTimeout, newJournal);
     }
 }

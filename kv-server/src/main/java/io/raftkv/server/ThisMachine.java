@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
  * @param peers sends such requests
  * @param tokens prove the identity of the first keyspace's clients
  */
-record Machine(
+record ThisMachine(
         ServerConfig config,
         ClusterIdentity identity,
         LongSupplier clock,
