@@ -215,7 +215,7 @@ final class Reconstruction {
                 EtcdCall call = revisions.unplaced.get(i);
                 boolean isInTime =
                         (shown == null || call.begin() < shown.end()) && revision <= revisions.shownAfter(call);
-                if (isInTime && tried.add(Map.entry(call.function(), call.request()))) {
+                if (isInTime && (call.isAnswered() || tried.add(Map.entry(call.function(), call.request())))) {
                     makers.add(call);
                 }
             }

@@ -194,6 +194,18 @@ class StoreCheckerTest {
     }
 
     @Test
+    void revocationWithoutAnAnswerMayTakeEffectAfterAnEqualOneThatWasAnswered() throws UnsuitableEventException {
+        recorder.done(0, "Put", Map.of("key", "a", "value", "x", "lease", 7L), Map.of("revision", 2L));
+        unanswered("LeaseRevoke", Map.of("ID", 7L));
+        recorder.done(1, "LeaseRevoke", Map.of("ID", 7L), Map.of("revision", 3L));
+        recorder.done(1, "LeaseGrant", Map.of("ID", 7L, "TTL", 99L), Map.of("ID", 7L, "TTL", 99L, "revision", 3L));
+        recorder.done(1, "Put", Map.of("key", "a", "value", "y", "lease", 7L), Map.of("revision", 4L));
+        recorder.done(1, "Range", Map.of("key", "a"), Map.of("revision", 5L));
+
+        assertThat(check()).isInstanceOf(Verdict.Valid.class);
+    }
+
+    @Test
     void refusalForAReasonThatKeysDoNotShowIsNotJudged() throws UnsuitableEventException {
         recorder.done(
                 0,
