@@ -38,11 +38,18 @@ final class KeyspaceCommand implements Runnable {
 
     /** Reads the quota. */
     static final class Size implements ITypeConverter<Long> {
+        /** A smaller number probably lacks its unit, and the quota cannot be corrected later. */
+        private static final long SMALLEST_WITHOUT_UNIT = 1_000_000;
+
         @Override
         public Long convert(String text) {
             long bytes = HumanBytes.parse(text);
             if (bytes <= 0) {
                 throw new TypeConversionException("\"" + text + "\" is not a positive size such as 500MB or 2GiB");
+            }
+            if (bytes < SMALLEST_WITHOUT_UNIT && Character.isDigit(text.charAt(text.length() - 1))) {
+                throw new TypeConversionException(
+                        "\"" + text + "\" has no unit; write " + text + "MB, " + text + "GiB or " + text + "B");
             }
             return bytes;
         }
@@ -113,6 +120,9 @@ final class KeyspaceCommand implements Runnable {
             @Option(names = "--confirm", paramLabel = "NAME", description = "The name once more.") @Nullable
                     String confirmed,
             @Mixin DryRun dryRun) {
+        if (name.equals("default")) {
+            throw usage("remove", "the keyspace default cannot be removed");
+        }
         if (!dryRun.isOn && !name.equals(confirmed)) {
             throw usage("remove", "this deletes all data of " + name + "; if you are sure, add --confirm " + name);
         }

@@ -141,6 +141,9 @@ class KeyspaceCommandTest {
         "keyspace remove a, add --confirm a",
         "keyspace remove a --confirm b, add --confirm a",
         "keyspace add a --quota 99999999999TiB, is not a positive size",
+        "keyspace add a --quota 2, has no unit",
+        "keyspace add a --quota 2048, has no unit",
+        "keyspace remove default, cannot be removed",
         "keyspace add a --replicas 0, at least 1",
         "get k --keyspace Events, lower-case letters"
     })
