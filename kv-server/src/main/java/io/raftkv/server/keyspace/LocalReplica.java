@@ -113,6 +113,12 @@ final class LocalReplica {
         if (launch.leadsFirst() && listening < keyspace.founders().size() / 2 && now < knownSince + FOUNDERS_NANOS) {
             return;
         }
+        // The lines of Raft have only the server's id, so this one says which keyspace they are about.
+        LOG.info(
+                "starting a replica keyspace={} server={} replica={}",
+                keyspace.name(),
+                Long.toHexString(replica.server()),
+                replica);
         RaftNode<?> started = site.start(launch);
         node = started;
         trouble = "";
