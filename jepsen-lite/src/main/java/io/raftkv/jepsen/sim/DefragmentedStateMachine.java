@@ -53,6 +53,11 @@ final class DefragmentedStateMachine implements StateMachine<KvResult> {
         return () -> begins.begun;
     }
 
+    /** Drops a defragmentation that has not begun. */
+    void heal() {
+        next = null;
+    }
+
     @Override
     public List<KvResult> apply(List<LogEntry> commands) {
         return apply(commands, position -> true);

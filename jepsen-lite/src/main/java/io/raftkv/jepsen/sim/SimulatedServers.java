@@ -254,6 +254,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     @Override
     public void heal() {
         faults.heal();
+        stateMachines.values().forEach(DefragmentedStateMachine::heal);
         setPaused(cluster.ids(), false);
     }
 

@@ -54,6 +54,18 @@ class FaultsOfTheServiceTest {
                         operation.completion() != null && operation.completion().timeNanos() >= BEGIN + 2 * SECOND);
     }
 
+    /** No client writes after the fault, so the next batch is one of the recovery. */
+    @Test
+    void defragmentationThatHasNotBegunEndsWithTheOtherFaults() {
+        var spec = new TestSpec("set", "defragment", 1, 1, 1, Duration.ofSeconds(5), 1);
+
+        var result = SimulatedWorld.run(
+                spec, Schedule.parse("4999ms defragment start defragment all 2500ms"), Build.CORRECT);
+
+        assertThat(result.findings())
+                .anyMatch(finding -> finding.verdict().explanation().contains("never took effect: defragment"));
+    }
+
     @Test
     void nothingIsWrittenDuringAnAlarm() {
         var history = runGood("set", "no-space on", "no-space off");
