@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One server. Starts its parts, from the disk up to the client ports, and stops them in reverse order.
  *
- * <p>The {@link Machine} is what a server has once. On it runs its replica of the first keyspace,
+ * <p>{@link ThisMachine} is what a server has once. On it runs its replica of the first keyspace,
  * the {@link FirstReplica}, and replicas of any {@link FurtherKeyspaces}.
  */
 public final class KvServer implements AutoCloseable {
