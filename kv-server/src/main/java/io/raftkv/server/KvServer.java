@@ -24,6 +24,7 @@ import io.raftkv.server.observe.Meters;
 import io.raftkv.server.observe.MetricsPage;
 import io.raftkv.server.observe.Version;
 import io.raftkv.server.observe.VersionPage;
+import io.raftkv.server.store.rocksdb.RocksStore;
 import io.raftkv.server.upkeep.CertificateExpiry;
 import java.time.Duration;
 import java.util.HashMap;
@@ -107,6 +108,7 @@ public final class KvServer implements AutoCloseable {
             ClientPorts.check(config);
         }
         var identity = enrolment.identify();
+        RocksStore.loadLibrary(); // before Netty, which would create a mistyped temporary directory
         var meters = parts.add(new Meters(Version.own(), Commit.id()));
         certificateExpiry.register(meters.registry());
         var discovery = new PeerDiscoveryService(identity, clock);

@@ -326,20 +326,12 @@ public final class SimulatedDisk implements Disk {
             return;
         }
         String prefix = directory.isEmpty() ? "" : directory + "/";
-        List<String> here =
-                unforcedPaths.stream().filter(path -> isIn(prefix, path)).toList();
-        for (String path : here) {
-            StoredBytes content = files.get(path);
-            durableFiles.remove(path);
-            if (content != null) {
-                durableFiles.put(path, content);
+        for (String path : List.copyOf(unforcedPaths)) {
+            if (path.startsWith(prefix) && path.indexOf('/', prefix.length()) < 0) {
+                unforcedPaths.remove(path);
+                durableFiles.compute(path, (same, former) -> files.get(path)); // null removes it
             }
         }
-        here.forEach(unforcedPaths::remove);
-    }
-
-    private static boolean isIn(String prefix, String path) {
-        return path.startsWith(prefix) && path.indexOf('/', prefix.length()) < 0;
     }
 
     /** Adds the duration of a force, and returns whether the force has any effect. */

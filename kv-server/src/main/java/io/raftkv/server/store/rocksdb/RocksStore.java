@@ -35,6 +35,15 @@ public final class RocksStore implements OrderedStore {
     }
 
     /**
+     * Loads RocksDB's native library now, instead of when the first store is opened.
+     *
+     * @throws StorageException if it cannot be unpacked or executed
+     */
+    public static void loadLibrary() {
+        RocksLibrary.load();
+    }
+
+    /**
      * Opens a directory, and creates it if it does not exist. Deletes unfinished work of earlier runs, except for a
      * partly received snapshot.
      *
