@@ -165,6 +165,10 @@ final class Recovery {
 
     /** Checks that all members serve. Null if they do. */
     Verdict.@Nullable Invalid service() {
+        if (!await(() -> latestLeader().isPresent())) { // an election may have begun since the members agreed
+            return invalid(
+                    "no service", "there was no leader for " + LIMIT.toSeconds() + " s, with every server running");
+        }
         return serviceOf(members(), servers::checkUp, "with every server running");
     }
 
