@@ -8,7 +8,10 @@ import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the keyspaces of a cluster. The client must use the first keyspace, and needs the role {@code root} if that
@@ -45,6 +48,52 @@ public final class Keyspaces {
                 .setReplicas(replicas)
                 .setQuotaBytes(quotaBytes);
         return change(KeyspacesGrpc.getAddMethod(), request.setDryRun(isDryRun).build());
+    }
+
+    /**
+     * Like {@link #add(String, int, long)}, with a rate.
+     *
+     * @param requestsPerSecond see {@link #setRate}
+     */
+    public List<String> add(String name, int replicas, long quotaBytes, int requestsPerSecond) {
+        return requestsPerSecond == 0
+                ? add(name, replicas, quotaBytes)
+                : set(SetKeyspaceRequest.newBuilder()
+                        .setAdd(true)
+                        .setName(name)
+                        .setReplicas(replicas)
+                        .setQuotaBytes(quotaBytes)
+                        .setRate(requestsPerSecond));
+    }
+
+    /**
+     * Changes those settings of a keyspace that are not null, all or none. At least one must be given.
+     *
+     * @param replicas from 1 to 7. The cluster then adds or removes replicas
+     * @param quotaBytes the maximum size of its store; 0 for that of the first keyspace. Clears no alarm
+     * @param requestsPerSecond see {@link #setRate}
+     */
+    public List<String> set(
+            String name, @Nullable Integer replicas, @Nullable Long quotaBytes, @Nullable Integer requestsPerSecond) {
+        var request = SetKeyspaceRequest.newBuilder().setName(name);
+        Optional.ofNullable(replicas).ifPresent(request::setReplicas);
+        Optional.ofNullable(quotaBytes).ifPresent(request::setQuotaBytes);
+        Optional.ofNullable(requestsPerSecond).ifPresent(request::setRate);
+        return set(request);
+    }
+
+    /**
+     * Limits the requests that each replica of a keyspace admits. Further ones wait for up to a second, and are then
+     * refused.
+     *
+     * @param requestsPerSecond up to 1 000 000; 0 for no limit
+     */
+    public List<String> setRate(String name, int requestsPerSecond) {
+        return set(name, null, null, requestsPerSecond);
+    }
+
+    private List<String> set(SetKeyspaceRequest.Builder request) {
+        return change(KeyspacesGrpc.getSetMethod(), request.setDryRun(isDryRun).build());
     }
 
     /** Deletes a keyspace and all its data. */
@@ -86,8 +135,13 @@ public final class Keyspaces {
 
     /** One keyspace, and all machines. An unknown name is refused. */
     public KeyspaceList status(String name) {
+        return overview(name).list();
+    }
+
+    /** Like {@link #status(String)}, with the rates. An empty name means all keyspaces. */
+    public KeyspaceOverview overview(String name) {
         var request = KeyspaceStatusRequest.newBuilder().setName(name).build();
-        return KeyspaceList.of(Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, Kind.READ)));
+        return KeyspaceOverview.of(Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, Kind.READ)));
     }
 
     private <Q> List<String> change(MethodDescriptor<Q, KeyspacePlan> method, Q request) {

@@ -18,6 +18,8 @@ import io.raftkv.server.members.Handover;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.watch.WatchMemory;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -50,6 +52,12 @@ final class FurtherKeyspaces {
     private final Routes routes;
     private final HostedReplicas replicas;
     private final ControlPlane control;
+
+    /** Guarded by this object's lock, like the next field. */
+    private final Set<FurtherReplica> running = new HashSet<>();
+
+    /** Whether this machine has caught up with the catalog since its start, or has found that it cannot. */
+    private boolean hasTriedToCatchUp;
 
     /**
      * Begins to follow the catalog. Adds everything that must be closed to {@code parts}.
@@ -92,6 +100,8 @@ final class FurtherKeyspaces {
                 .withSharedThreads();
         this.replicas = parts.add(new HostedReplicas(machine, environment, this::open));
         replicas.openIfExists();
+        catalog.store().onCatalogChange(this::passOnSettings);
+        var unused = catalog.node().read().whenComplete((index, noLeader) -> caughtUp());
         this.control = parts.add(ControlPlane.start(
                 environment,
                 catalog,
@@ -99,6 +109,28 @@ final class FurtherKeyspaces {
                 ControlSettings.DEFAULTS
                         .withFailureDomain(settings.failureDomain())
                         .withReplaceAfter(settings.replaceAfter())));
+    }
+
+    private synchronized void caughtUp() {
+        hasTriedToCatchUp = true;
+        passOnSettings();
+    }
+
+    private synchronized void passOnSettings() {
+        running.forEach(this::passOnSettings);
+    }
+
+    private synchronized void passOnSettings(FurtherReplica replica) {
+        replica.follow(first.replica().store().catalog(), hasTriedToCatchUp);
+    }
+
+    private synchronized void enrol(FurtherReplica replica) {
+        running.add(replica);
+        passOnSettings(replica);
+    }
+
+    private synchronized void dismiss(FurtherReplica replica) {
+        running.remove(replica);
     }
 
     private AnswerMemory answersOfOne() {
@@ -116,6 +148,8 @@ final class FurtherKeyspaces {
                 watches,
                 new CompositeMeterRegistry()); // records nothing; see KeyspaceMeters
         var replica = new FurtherReplica(machine, whereabouts, launch, store, allowance, parts);
+        enrol(replica);
+        parts.add(() -> dismiss(replica));
         parts.add(local.serve(replica.openServices(first.directory()), observer));
         return replica.node();
     }

@@ -6,9 +6,11 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.server.api.KeyspacesService;
+import io.raftkv.server.api.RateLimit;
 import io.raftkv.server.api.ReplicasService;
 import io.raftkv.server.api.ServedKeyspace;
 import io.raftkv.server.api.Whereabouts;
+import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.keyspace.Launch;
@@ -63,16 +65,18 @@ final class FurtherReplica {
     private final ServerConfig config;
     private final Whereabouts whereabouts;
     private final String name;
+    private final long group;
     private final long self;
     private final long clusterId;
     private final OpenParts parts;
     private final Duration requestTimeout;
     private final KeyspaceReplica replica;
+    private final RateLimit rateLimit;
 
     private long lastApplied = -1;
     private long watchQuotaUntil;
 
-    /** Starts the node and its upkeep. Adds everything that must be closed to {@code parts}. */
+    /** Starts the node and its upkeep, without limits until {@link #follow}. Adds everything that must be closed to {@code parts}. */
     FurtherReplica(
             ThisMachine machine,
             Whereabouts whereabouts,
@@ -84,6 +88,7 @@ final class FurtherReplica {
         this.config = machine.config();
         this.whereabouts = whereabouts;
         this.name = launch.keyspace().name();
+        this.group = launch.keyspace().group();
         this.self = launch.replica().server();
         this.clusterId = whereabouts.clusterIdOf(launch.keyspace());
         this.parts = parts;
@@ -92,12 +97,10 @@ final class FurtherReplica {
         var store = new MvccStore(data, STORE_LIMITS);
         parts.add(store.compaction());
         var node = KeyspaceReplica.startNode(nodeConfig, store, allowance, parts);
-        long ownQuota = launch.keyspace().quotaBytes();
-        long quotaBytes = ownQuota > 0 ? ownQuota : config.upkeep().quotaBytes();
-        this.replica = KeyspaceReplica.open(config, clusterId, quotaBytes, node, store, allowance, parts);
-        if (quotaBytes > 0) {
-            watchQuota();
-        }
+        this.replica = KeyspaceReplica.open(config, clusterId, 0, node, store, allowance, parts);
+        this.rateLimit = parts.add(
+                new RateLimit(allowance.environment(), machine.meters().registry(), name));
+        watchQuota();
         parts.add(machine.discovery().offerHashes(clusterId, self, replica.requests()::hashOnceApplied));
         replica.checkForCorruption(config, new PeerHashSurvey(clusterId, this::otherMachines, machine.peers()), parts);
     }
@@ -126,6 +129,26 @@ final class FurtherReplica {
                         usual.bytesPerSecond(),
                         usual.giveUpAfter(),
                         MAX_HELD_LOG_BYTES));
+    }
+
+    /**
+     * Takes over the keyspace's rate and quota. Does not block.
+     *
+     * @param isCurrent false if the catalog may be from before a restart. Its quota is then not enforced, because the
+     *     store may have outgrown it rightfully, and the alarm would stop the puts at all replicas
+     */
+    void follow(Catalog catalog, boolean isCurrent) {
+        var keyspace = catalog.keyspace(group);
+        if (keyspace == null) {
+            return;
+        }
+        rateLimit.setRate(catalog.rateOf(group));
+        long quotaBytes = keyspace.quotaBytes() > 0
+                ? keyspace.quotaBytes()
+                : config.upkeep().quotaBytes();
+        if (isCurrent && Math.max(0, quotaBytes) != replica.quota().bytes()) {
+            replica.quota().resize(quotaBytes);
+        }
     }
 
     /** An idle store does not grow, so it is not measured. */
@@ -176,7 +199,7 @@ final class FurtherReplica {
                 name,
                 clusterId,
                 replica.node()::status,
-                services,
+                services.stream().map(rateLimit::on).toList(),
                 new HttpEndpoints(replica.healthPages(requestTimeout)),
                 calls);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
@@ -189,6 +190,40 @@ class KeyspacesIT {
 
     @Test
     @Order(6)
+    void largerQuotaTakesEffectWithoutARestart() {
+        var small = client("small", places);
+
+        first.keyspaces().set("small", null, 10_000_000L, null);
+        for (var place : places) {
+            await().until(() -> Scrape.of(place).sum("raftkv_keyspace_quota_bytes", "keyspace=\"small\"") == 1e7);
+        }
+        small.alarmDisarm();
+
+        assertThat(small.put("large", "x".repeat(200_000)).header().revision()).isEqualTo(3);
+    }
+
+    @Test
+    @Order(7)
+    void rateAlsoDelaysForwardedCalls() {
+        var events = channel(withoutEvents(), "events.kv.example");
+
+        first.keyspaces().setRate("events", 20);
+
+        assertThat(first.keyspaces().overview("").rates()).isEqualTo(Map.of("events", 20, "small", 0));
+        await().until(() -> {
+            var stub = KVGrpc.newFutureStub(events);
+            var reads = Stream.generate(() -> stub.range(KEY)).limit(15).toList();
+            Futures.successfulAsList(reads).get();
+            return places.stream()
+                    .anyMatch(place ->
+                            Scrape.of(place).sum("raftkv_keyspace_throttled_total", "keyspace=\"events\"") > 0);
+        });
+        assertThat(read(events)).isEqualTo("events");
+        first.keyspaces().setRate("events", 0);
+    }
+
+    @Test
+    @Order(8)
     void moveLosesNoWriteAndEndsTheStreamsOfTheOldReplica() throws Exception {
         var to = withoutEvents();
         var from =
@@ -225,7 +260,7 @@ class KeyspacesIT {
     }
 
     @Test
-    @Order(7)
+    @Order(9)
     void keyspaceAtItsLimitOfStreamsLeavesTheOthersTheirs() throws Exception {
         var place = places.getFirst();
         var small = channel(place, "small.kv.example");
@@ -238,7 +273,7 @@ class KeyspacesIT {
     }
 
     @Test
-    @Order(8)
+    @Order(10)
     void userAndTokenBelongToOneKeyspace() {
         var without = withoutEvents();
         requireRoot(client("events", places));
@@ -263,7 +298,7 @@ class KeyspacesIT {
     }
 
     @Test
-    @Order(9)
+    @Order(11)
     void keyspacesSurviveARestartAndTheAuditLogNamesThem() {
         servers.parallelStream().forEach(KvServer::close);
         assertThat(directory.resolve("n1.audit")).content().contains("\"keyspace\":\"small\"");

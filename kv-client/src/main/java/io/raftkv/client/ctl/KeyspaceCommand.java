@@ -1,11 +1,9 @@
 package io.raftkv.client.ctl;
 
-import io.raftkv.client.KeyspaceList;
 import io.raftkv.client.Keyspaces;
 import io.raftkv.client.KvClient;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,10 +17,16 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code kvctl keyspace ...}. */
-@Command(name = "keyspace", description = "Adds, moves and removes keyspaces. These commands ignore --keyspace.")
+@Command(
+        name = "keyspace",
+        description = "Adds, changes, moves and removes keyspaces. These commands ignore --keyspace.")
 final class KeyspaceCommand implements Runnable {
     private static final String NAME = "The name of the keyspace.";
     private static final String MACHINE = "The name or hexadecimal id of a member.";
+    private static final String REPLICAS = "The number of machines that have its data, from 1 to 7.";
+    private static final String QUOTA =
+            "The maximum size of its store, such as 2GiB, or \"default\" for that of the first keyspace.";
+    private static final String RATE = "The requests per second that each replica admits, or 0 for no limit.";
     private static final String NO_WAIT = "Return at once. The cluster finishes the work by itself.";
 
     private final Kvctl kvctl;
@@ -38,11 +42,14 @@ final class KeyspaceCommand implements Runnable {
 
     /** Reads the quota. */
     static final class Size implements ITypeConverter<Long> {
-        /** A smaller number probably lacks its unit, and the quota cannot be corrected later. */
+        /** A smaller number probably lacks its unit. */
         private static final long SMALLEST_WITHOUT_UNIT = 1_000_000;
 
         @Override
         public Long convert(String text) {
+            if (text.equals("default")) {
+                return 0L;
+            }
             long bytes = HumanBytes.parse(text);
             if (bytes <= 0) {
                 throw new TypeConversionException("\"" + text + "\" is not a positive size such as 500MB or 2GiB");
@@ -68,37 +75,63 @@ final class KeyspaceCommand implements Runnable {
     int add(
             @Parameters(paramLabel = "NAME", description = "Up to 63 lower-case letters, digits and hyphens.")
                     String name,
-            @Option(
-                            names = "--replicas",
-                            paramLabel = "N",
-                            defaultValue = "3",
-                            description = "The number of machines that have its data, from 1 to 7. Default: 3")
+            @Option(names = "--replicas", paramLabel = "N", defaultValue = "3", description = REPLICAS + " Default: 3")
                     int replicas,
             @Option(
                             names = "--quota",
                             paramLabel = "SIZE",
                             converter = Size.class,
-                            description =
-                                    "The maximum size of its store, such as 2GiB. Default: that of the first keyspace")
-                    @Nullable
-                    Long quota,
+                            description = QUOTA,
+                            defaultValue = "default")
+                    long quota,
+            @Option(names = "--rate", paramLabel = "N", defaultValue = "0", description = RATE + " Default: 0")
+                    int rate,
             @Mixin DryRun dryRun)
             throws InterruptedException {
-        if (replicas < 1) {
-            throw usage("add", "--replicas must be at least 1");
-        }
+        check("add", replicas, rate);
         try (var client = kvctl.connectToFirstKeyspace()) {
-            if (change(client, dryRun, all -> all.add(name, replicas, Objects.requireNonNullElse(quota, 0L)))) {
+            if (change(client, dryRun, all -> all.add(name, replicas, quota, rate))) {
                 output().done(progress(client).untilServing(name, kvctl.timeout()));
             }
         }
         return 0;
     }
 
+    @Command(description = "Changes the quota, the rate or the number of replicas of a keyspace while it serves.")
+    int set(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Option(names = "--replicas", paramLabel = "N", description = REPLICAS) @Nullable Integer replicas,
+            @Option(names = "--quota", paramLabel = "SIZE", converter = Size.class, description = QUOTA) @Nullable
+                    Long quota,
+            @Option(names = "--rate", paramLabel = "N", description = RATE) @Nullable Integer rate,
+            @Option(names = "--no-wait", description = NO_WAIT) boolean noWait,
+            @Mixin DryRun dryRun)
+            throws InterruptedException {
+        if (replicas == null && quota == null && rate == null) {
+            throw usage("set", "give at least one of --quota, --rate and --replicas");
+        }
+        check("set", replicas, rate);
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            if (change(client, dryRun, all -> all.set(name, replicas, quota, rate)) && replicas != null && !noWait) {
+                output().done(progress(client).untilResized(name));
+            }
+        }
+        return 0;
+    }
+
+    private void check(String subcommand, @Nullable Integer replicas, @Nullable Integer rate) {
+        if (replicas != null && replicas < 1) {
+            throw usage(subcommand, "--replicas must be at least 1");
+        }
+        if (rate != null && rate < 0) {
+            throw usage(subcommand, "--rate must not be negative; 0 means no limit");
+        }
+    }
+
     @Command(description = "Lists the keyspaces, except the first one.")
     int list() {
         try (var client = kvctl.connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl, Style.SIMPLE).list(client.keyspaces().status());
+            new KeyspaceOutput(kvctl, Style.SIMPLE).list(client.keyspaces().overview(""));
         }
         return 0;
     }
@@ -108,8 +141,7 @@ final class KeyspaceCommand implements Runnable {
             @Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "", description = "Default: all")
                     String name) {
         try (var client = kvctl.connectToFirstKeyspace()) {
-            KeyspaceList status = client.keyspaces().status(name);
-            new KeyspaceOutput(kvctl, Style.TABLE).status(status);
+            new KeyspaceOutput(kvctl, Style.TABLE).status(client.keyspaces().overview(name));
         }
         return 0;
     }

@@ -4,6 +4,7 @@ import io.raftkv.client.KeyspaceList;
 import io.raftkv.client.KeyspaceList.Keyspace;
 import io.raftkv.client.KeyspaceList.Machine;
 import io.raftkv.client.KeyspaceList.Replica;
+import io.raftkv.client.KeyspaceOverview;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +13,8 @@ import java.util.stream.Collectors;
 
 /** Prints the results of {@code kvctl keyspace}, in the requested format or else in {@code usual}. */
 record KeyspaceOutput(Kvctl kvctl, Style usual) {
-    private static final List<String> KEYSPACE = List.of("Keyspace", "Condition", "Leader", "Replicas", "Quota");
+    private static final List<String> KEYSPACE =
+            List.of("Keyspace", "Condition", "Leader", "Replicas", "Quota", "Rate", "Wanted");
     private static final List<String> MACHINE =
             List.of("Machine", "Health", "Domain", "Drained", "Room", "Replicas", "Leaders");
 
@@ -32,21 +34,26 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
         }
     }
 
-    void list(KeyspaceList all) {
+    void list(KeyspaceOverview all) {
         if (style() == Style.JSON) {
-            kvctl.println(Json.of(json -> json.objects("keyspaces", all.keyspaces(), KeyspaceOutput::write)));
+            kvctl.println(Json.of(json -> writeKeyspaces(json, all)));
         } else {
-            print(KEYSPACE, all.keyspaces().stream().map(KeyspaceOutput::row).toList());
+            print(
+                    KEYSPACE,
+                    all.list().keyspaces().stream()
+                            .map(each -> row(each, rateOf(each, all)))
+                            .toList());
         }
     }
 
-    void status(KeyspaceList all) {
+    void status(KeyspaceOverview overview) {
+        KeyspaceList all = overview.list();
         if (style() == Style.JSON) {
-            kvctl.println(Json.of(json -> json.objects("keyspaces", all.keyspaces(), KeyspaceOutput::write)
-                    .objects("machines", all.machines(), KeyspaceOutput::write)));
+            kvctl.println(Json.of(
+                    json -> writeKeyspaces(json, overview).objects("machines", all.machines(), KeyspaceOutput::write)));
             return;
         }
-        list(all);
+        list(overview);
         print(MACHINE, all.machines().stream().map(KeyspaceOutput::row).toList());
         steps(all.keyspaces().stream()
                 .flatMap(keyspace -> keyspace.notes().stream().map(note -> keyspace.name() + ": " + note))
@@ -79,7 +86,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
         kvctl.println(Json.quote(name) + " : " + Json.quote(value));
     }
 
-    private static List<String> row(Keyspace keyspace) {
+    private static List<String> row(Keyspace keyspace, int rate) {
         return List.of(
                 keyspace.name(),
                 conditionOf(keyspace),
@@ -88,7 +95,9 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
                         .sorted(Comparator.comparing(Replica::machine))
                         .map(each -> each.machine() + (each.state().equals("voter") ? "" : "(" + each.state() + ")"))
                         .collect(Collectors.joining(" ")),
-                keyspace.quotaBytes() == 0 ? "default" : HumanBytes.of(keyspace.quotaBytes()));
+                keyspace.quotaBytes() == 0 ? "default" : HumanBytes.of(keyspace.quotaBytes()),
+                rate == 0 ? "unlimited" : rate + "/s",
+                Integer.toString(keyspace.wantedReplicas()));
     }
 
     private static List<String> row(Machine machine) {
@@ -102,11 +111,20 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
                 Integer.toString(machine.leaders()));
     }
 
-    private static void write(Json json, Keyspace keyspace) {
+    private static int rateOf(Keyspace keyspace, KeyspaceOverview all) {
+        return all.rates().getOrDefault(keyspace.name(), 0);
+    }
+
+    private static Json writeKeyspaces(Json json, KeyspaceOverview all) {
+        return json.objects("keyspaces", all.list().keyspaces(), (each, its) -> write(each, its, rateOf(its, all)));
+    }
+
+    private static void write(Json json, Keyspace keyspace, int rate) {
         json.string("name", keyspace.name())
                 .string("condition", conditionOf(keyspace))
                 .number("wanted_replicas", keyspace.wantedReplicas())
                 .number("quota_bytes", keyspace.quotaBytes())
+                .number("rate", rate)
                 .string("leader", keyspace.leader())
                 .objects(
                         "replicas",

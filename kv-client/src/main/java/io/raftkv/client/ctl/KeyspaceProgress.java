@@ -64,6 +64,19 @@ final class KeyspaceProgress {
         }
     }
 
+    String untilResized(String name) throws InterruptedException {
+        while (true) {
+            Keyspace keyspace = look(name).keyspaces().getFirst();
+            tell(keyspace);
+            if (keyspace.replicas().size() == keyspace.wantedReplicas()
+                    && keyspace.replicas().stream()
+                            .allMatch(each -> each.state().equals("voter"))) {
+                return servesOn(keyspace);
+            }
+            pause();
+        }
+    }
+
     String untilDrained(String name) throws InterruptedException {
         while (true) {
             KeyspaceList status = look("");

@@ -15,6 +15,7 @@ import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
 import io.raftkv.client.proto.raftkv.KeyspaceStatusResponse;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,6 +89,31 @@ class KeyspaceCommandTest {
     }
 
     @Test
+    void setSendsOnlyWhatIsGivenAndWaitsOnlyForReplicas() throws IOException {
+        reports("condition: MOVING " + ON_N1 + ON_N2, "condition: READY " + ON_N1);
+
+        assertThat(kvctl("keyspace set a --quota default --rate 0")).isZero();
+        assertThat(kvctl("keyspace set a --replicas 1")).isZero();
+
+        var request = SetKeyspaceRequest.newBuilder().setName("a");
+        assertThat(changes)
+                .containsExactly(
+                        request.clone().setQuotaBytes(0).setRate(0).build(),
+                        request.setReplicas(1).build());
+        assertThat(out.toString(UTF_8)).isEqualTo("a step\na step\nKeyspace a serves on n1\n");
+    }
+
+    @Test
+    void rateOfANewKeyspaceIsSentInACallThatAnEarlierServerRefuses() {
+        assertThat(kvctl("keyspace add a --rate 5 --dry-run")).isZero();
+
+        assertThat(changes).singleElement().isInstanceOfSatisfying(SetKeyspaceRequest.class, request -> {
+            assertThat(request.getAdd()).isTrue();
+            assertThat(request.getRate()).isEqualTo(5);
+        });
+    }
+
+    @Test
     void moveShowsEachNoteOnceUntilTheOldReplicaHasLeft() throws IOException {
         reports(
                 MOVING,
@@ -124,13 +150,13 @@ class KeyspaceCommandTest {
 
     @Test
     void statusShowsKeyspacesMachinesAndNotes() throws IOException {
-        reports("leader: 'n1' " + MOVING);
+        reports("leader: 'n1' rate: 50 " + MOVING);
 
         assertThat(kvctl("keyspace status -w simple")).isZero();
 
         assertThat(out.toString(UTF_8).lines())
                 .containsExactly(
-                        "a, moving, n1, n1(leaving) n2(joining), default",
+                        "a, moving, n1, n1(leaving) n2(joining), default, 50/s, 1",
                         "n1, up, , false, , 0, 0",
                         "n2, up, , true, 5.0 kB, 1, 0",
                         "a: is catching up");
@@ -143,6 +169,8 @@ class KeyspaceCommandTest {
         "keyspace add a --quota 99999999999TiB, is not a positive size",
         "keyspace add a --quota 2, has no unit",
         "keyspace add a --quota 2048, has no unit",
+        "keyspace set a, at least one of",
+        "keyspace set a --rate=-1, must not be negative",
         "keyspace remove default, cannot be removed",
         "keyspace add a --replicas 0, at least 1",
         "get k --keyspace Events, lower-case letters"
@@ -157,6 +185,11 @@ class KeyspaceCommandTest {
     private final class Cluster extends KeyspacesGrpc.KeyspacesImplBase {
         @Override
         public void add(AddKeyspaceRequest request, StreamObserver<KeyspacePlan> answer) {
+            change(request, answer);
+        }
+
+        @Override
+        public void set(SetKeyspaceRequest request, StreamObserver<KeyspacePlan> answer) {
             change(request, answer);
         }
 

@@ -55,7 +55,8 @@ final class CallLimit {
             "no memory for the response; read less at a time, or give this member a larger heap, such as"
                     + " RAFTKV_JAVA_OPTS=-Xmx2g",
             String.valueOf(REFUSAL.getDescription()),
-            "too many writes or logins are waiting; use fewer clients, or faster machines");
+            "too many writes or logins are waiting, or a keyspace exceeds its rate; use fewer clients, faster machines,"
+                    + " or a higher --rate");
 
     /** The open calls of one kind. */
     private record Kind(String name, String flag, int max, AtomicInteger open) {}

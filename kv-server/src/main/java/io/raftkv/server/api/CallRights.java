@@ -96,6 +96,7 @@ enum CallRights {
             "raftkv.Keyspaces/Drain",
             "raftkv.Keyspaces/Move",
             "raftkv.Keyspaces/Remove",
+            "raftkv.Keyspaces/Set",
             "raftkv.Keyspaces/Status");
 
     private static final Map<String, CallRights> ALL = new HashMap<>();

@@ -9,6 +9,7 @@ import io.raftkv.client.proto.raftkv.KeyspaceStatusResponse;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceResponse;
 import io.raftkv.server.catalog.Catalog;
@@ -50,6 +51,11 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void add(AddKeyspaceRequest request, StreamObserver<KeyspacePlan> observer) {
         serve(first -> first.add(request), observer);
+    }
+
+    @Override
+    public void set(SetKeyspaceRequest request, StreamObserver<KeyspacePlan> observer) {
+        serve(first -> first.set(request), observer);
     }
 
     @Override

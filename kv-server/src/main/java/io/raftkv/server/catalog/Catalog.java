@@ -28,18 +28,29 @@ public final class Catalog {
     /** The maximum number of replicas that a keyspace can ask for. */
     public static final int MAX_REPLICAS = 7;
 
+    /** The highest rate that a keyspace can have, in requests per second. */
+    public static final int MAX_RATE = 1_000_000;
+
     /** The catalog of a cluster that has never had another keyspace. */
-    public static final Catalog EMPTY = new Catalog(FIRST_GROUP, new TreeMap<>(), new TreeMap<>());
+    public static final Catalog EMPTY = new Catalog(FIRST_GROUP, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
     private final long lastId;
     private final SortedMap<Long, Keyspace> keyspaces;
     private final SortedMap<Long, Machine> machines;
 
+    /** By group; only for the keyspaces that have a rate. */
+    private final SortedMap<Long, Integer> rates;
+
     /** Takes ownership of the maps. */
-    Catalog(long lastId, SortedMap<Long, Keyspace> keyspaces, SortedMap<Long, Machine> machines) {
+    Catalog(
+            long lastId,
+            SortedMap<Long, Keyspace> keyspaces,
+            SortedMap<Long, Machine> machines,
+            SortedMap<Long, Integer> rates) {
         this.lastId = lastId;
         this.keyspaces = keyspaces;
         this.machines = machines;
+        this.rates = rates;
     }
 
     /**
@@ -81,6 +92,11 @@ public final class Catalog {
         return null;
     }
 
+    /** The requests per second that each replica of a keyspace admits; 0 if there is no limit. */
+    public int rateOf(long group) {
+        return rates.getOrDefault(group, 0);
+    }
+
     /** The machines that have a record, ordered by id. */
     public Collection<Machine> machines() {
         return Collections.unmodifiableCollection(machines.values());
@@ -117,30 +133,40 @@ public final class Catalog {
         return machines;
     }
 
+    SortedMap<Long, Integer> ratesByGroup() {
+        return rates;
+    }
+
+    Catalog withRate(long group, int rate) {
+        var next = new TreeMap<>(rates);
+        next.compute(group, (same, old) -> rate == 0 ? null : rate);
+        return new Catalog(lastId, keyspaces, machines, next);
+    }
+
     Catalog with(Keyspace keyspace) {
         var next = new TreeMap<>(keyspaces);
         next.put(keyspace.group(), keyspace);
         long highest =
                 keyspace.replicas().stream().mapToLong(Assignment::server).reduce(keyspace.group(), Math::max);
-        return new Catalog(Math.max(lastId, highest), next, machines);
+        return new Catalog(Math.max(lastId, highest), next, machines, rates);
     }
 
     Catalog with(Machine machine) {
         var next = new TreeMap<>(machines);
         next.put(machine.id(), machine);
-        return new Catalog(lastId, keyspaces, next);
+        return new Catalog(lastId, keyspaces, next, rates);
     }
 
     Catalog withoutKeyspace(long group) {
         var next = new TreeMap<>(keyspaces);
         next.remove(group);
-        return new Catalog(lastId, next, machines);
+        return new Catalog(lastId, next, machines, rates).withRate(group, 0);
     }
 
     Catalog withoutMachine(long id) {
         var next = new TreeMap<>(machines);
         next.remove(id);
-        return new Catalog(lastId, keyspaces, next);
+        return new Catalog(lastId, keyspaces, next, rates);
     }
 
     @Override
@@ -149,12 +175,13 @@ public final class Catalog {
                 || (other instanceof Catalog that
                         && lastId == that.lastId
                         && keyspaces.equals(that.keyspaces)
-                        && machines.equals(that.machines));
+                        && machines.equals(that.machines)
+                        && rates.equals(that.rates));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(lastId, keyspaces, machines);
+        return Objects.hash(lastId, keyspaces, machines, rates);
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 import io.raftkv.server.proto.StoredAssignment;
 import io.raftkv.server.proto.StoredKeyspace;
 import io.raftkv.server.proto.StoredMachine;
+import io.raftkv.server.proto.StoredRate;
 import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
@@ -14,13 +15,14 @@ import io.raftkv.server.store.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
-/** The catalog in {@link Space#META}: the last id that it has issued, and one record for each keyspace and machine. */
+/** The catalog in {@link Space#META}: the last id that it has issued, and one record for each keyspace, machine and rate. */
 public final class CatalogRecords {
     private static final byte[] LAST_ID = "catalog".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] KEYSPACE = "catalog-keyspace/".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] MACHINE = "catalog-machine/".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RATE = "catalog-rate/".getBytes(StandardCharsets.US_ASCII);
 
     private CatalogRecords() {}
 
@@ -32,8 +34,12 @@ public final class CatalogRecords {
         var machines = new TreeMap<Long, Machine>();
         view.records(MACHINE, (key, value) -> decode(parse(StoredMachine.parser(), value)))
                 .forEach(machine -> machines.put(machine.id(), machine));
+        var rates = new TreeMap<Long, Integer>();
+        view.records(RATE, (key, value) -> parse(StoredRate.parser(), value))
+                .forEach(stored -> rates.put(stored.getGroup(), stored.getRate()));
         byte[] lastId = view.get(Space.META, LAST_ID);
-        return new Catalog(lastId == null ? Catalog.FIRST_GROUP : BigEndian.getLong(lastId, 0), keyspaces, machines);
+        return new Catalog(
+                lastId == null ? Catalog.FIRST_GROUP : BigEndian.getLong(lastId, 0), keyspaces, machines, rates);
     }
 
     /** Writes what differs between the stored catalog and the next one. */
@@ -41,8 +47,9 @@ public final class CatalogRecords {
         if (next.lastId() != stored.lastId()) {
             transaction.put(Space.META, LAST_ID, BigEndian.of(next.lastId()));
         }
-        replace(transaction, KEYSPACE, stored.keyspacesByGroup(), next.keyspacesByGroup(), CatalogRecords::encode);
-        replace(transaction, MACHINE, stored.machinesById(), next.machinesById(), CatalogRecords::encode);
+        replace(transaction, KEYSPACE, stored.keyspacesByGroup(), next.keyspacesByGroup(), (id, its) -> encode(its));
+        replace(transaction, MACHINE, stored.machinesById(), next.machinesById(), (id, its) -> encode(its));
+        replace(transaction, RATE, stored.ratesByGroup(), next.ratesByGroup(), CatalogRecords::encode);
     }
 
     private static <T> void replace(
@@ -50,7 +57,7 @@ public final class CatalogRecords {
             byte[] prefix,
             Map<Long, T> stored,
             Map<Long, T> next,
-            Function<T, MessageLite> encode) {
+            BiFunction<Long, T, MessageLite> encode) {
         for (long id : stored.keySet()) {
             if (!next.containsKey(id)) {
                 transaction.delete(Space.META, BigEndian.append(prefix, id));
@@ -61,7 +68,7 @@ public final class CatalogRecords {
                 transaction.put(
                         Space.META,
                         BigEndian.append(prefix, id),
-                        encode.apply(value).toByteArray());
+                        encode.apply(id, value).toByteArray());
             }
         });
     }
@@ -99,6 +106,10 @@ public final class CatalogRecords {
                 .setHealth(StoredMachine.Health.valueOf(machine.health().name()))
                 .setDraining(machine.draining())
                 .build();
+    }
+
+    private static StoredRate encode(long group, int rate) {
+        return StoredRate.newBuilder().setGroup(group).setRate(rate).build();
     }
 
     private static Keyspace decode(StoredKeyspace stored) {

@@ -24,6 +24,11 @@ record CatalogRules(Catalog catalog) {
     Catalog apply(CatalogChange change) {
         return switch (change.getChangeCase()) {
             case ADD -> catalog.with(add(change.getAdd()));
+            case ADD_WITH_RATE ->
+                with(
+                        add(change.getAddWithRate().getAdd()),
+                        change.getAddWithRate().getRate());
+            case CONFIGURE -> configure(change.getConfigure());
             case REMOVE -> catalog.withoutKeyspace(keyspace(change.getRemove()).group());
             case FOUND -> catalog.with(found(change.getFound()));
             case MOVE -> catalog.with(move(change.getMove()));
@@ -47,11 +52,7 @@ record CatalogRules(Catalog catalog) {
                 !name.equals(Catalog.FIRST_NAME) && catalog.named(name) == null,
                 ALREADY_EXISTS,
                 "keyspace " + name + " already exists");
-        require(
-                add.getReplicas() >= 1 && add.getReplicas() <= Catalog.MAX_REPLICAS,
-                INVALID_ARGUMENT,
-                "a keyspace can have 1 to " + Catalog.MAX_REPLICAS + " replicas");
-        require(add.getQuotaBytes() >= 0, INVALID_ARGUMENT, "the quota must not be negative");
+        requireSize(add.getReplicas(), add.getQuotaBytes());
         require(
                 catalog.keyspaces().size() < Catalog.MAX_KEYSPACES,
                 FAILED_PRECONDITION,
@@ -66,6 +67,36 @@ record CatalogRules(Catalog catalog) {
                 0,
                 0,
                 0);
+    }
+
+    private static void requireSize(int replicas, long quotaBytes) {
+        require(
+                replicas >= 1 && replicas <= Catalog.MAX_REPLICAS,
+                INVALID_ARGUMENT,
+                "a keyspace can have 1 to " + Catalog.MAX_REPLICAS + " replicas");
+        require(quotaBytes >= 0, INVALID_ARGUMENT, "the quota must not be negative");
+    }
+
+    /** With a lower number of replicas, one that is being moved would leave before its successor votes. */
+    private Catalog configure(CatalogChange.Configure wanted) {
+        Keyspace old = keyspace(wanted.getGroup());
+        int replicas = wanted.hasReplicas() ? wanted.getReplicas() : old.wantedReplicas();
+        long quotaBytes = wanted.hasQuotaBytes() ? wanted.getQuotaBytes() : old.quotaBytes();
+        requireSize(replicas, quotaBytes);
+        require(
+                replicas >= old.wantedReplicas() || !old.isMoving(),
+                FAILED_PRECONDITION,
+                "a replica of " + old.name() + " is joining or leaving; ask for fewer replicas when that is done");
+        return with(
+                old.withSize(replicas, quotaBytes), wanted.hasRate() ? wanted.getRate() : catalog.rateOf(old.group()));
+    }
+
+    private Catalog with(Keyspace keyspace, int rate) {
+        require(
+                rate >= 0 && rate <= Catalog.MAX_RATE,
+                INVALID_ARGUMENT,
+                "the rate must be 1 to " + Catalog.MAX_RATE + " requests per second, or 0 for no limit");
+        return catalog.with(keyspace).withRate(keyspace.group(), rate);
     }
 
     /** New founders are a new, empty group, so they replace only one that has never had a leader. */
@@ -109,7 +140,10 @@ record CatalogRules(Catalog catalog) {
             require(!move.getReason().isEmpty(), INVALID_ARGUMENT, "a move needs a reason");
             keyspace = keyspace.with(old.leaving(move.getReason()));
             if (move.getTo() == 0) {
-                require(old.isLost(), FAILED_PRECONDITION, "only a lost replica leaves without a successor");
+                require(
+                        old.isLost() || keyspace.staying().size() >= keyspace.wantedReplicas(),
+                        FAILED_PRECONDITION,
+                        "only a lost or surplus replica leaves without a successor");
                 return keyspace;
             }
         }

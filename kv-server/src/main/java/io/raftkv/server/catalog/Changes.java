@@ -4,6 +4,8 @@ import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.CatalogChange.Report;
 import io.raftkv.server.proto.StoredMachine;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The commands that change a {@link Catalog}. Replicas are named by server id, and machines by member id. */
 public final class Changes {
@@ -21,6 +23,26 @@ public final class Changes {
         return CatalogChange.newBuilder().setAdd(add).build();
     }
 
+    /** Like {@link #add(String, int, long)}, with a rate. With a rate of 0, members without rates can apply it. */
+    public static CatalogChange add(String name, int replicas, long quotaBytes, int rate) {
+        var plain = add(name, replicas, quotaBytes);
+        var withRate =
+                CatalogChange.AddWithRate.newBuilder().setAdd(plain.getAdd()).setRate(rate);
+        return rate == 0
+                ? plain
+                : CatalogChange.newBuilder().setAddWithRate(withRate).build();
+    }
+
+    /** Changes those settings of a keyspace that are not null. */
+    public static CatalogChange configure(
+            long group, @Nullable Integer replicas, @Nullable Long quotaBytes, @Nullable Integer rate) {
+        var wanted = CatalogChange.Configure.newBuilder().setGroup(group);
+        Optional.ofNullable(replicas).ifPresent(wanted::setReplicas);
+        Optional.ofNullable(quotaBytes).ifPresent(wanted::setQuotaBytes);
+        Optional.ofNullable(rate).ifPresent(wanted::setRate);
+        return CatalogChange.newBuilder().setConfigure(wanted).build();
+    }
+
     /** Removes a keyspace. */
     public static CatalogChange remove(long group) {
         return CatalogChange.newBuilder().setRemove(group).build();
@@ -36,7 +58,7 @@ public final class Changes {
      * Replaces a replica by a new one. If one is still leaving the machine {@code to}, that one stays instead.
      *
      * @param server 0 to add a replica that is missing
-     * @param to 0 to give up a lost replica without a successor
+     * @param to 0 to give up a lost or surplus replica without a successor
      */
     public static CatalogChange move(long group, long server, long to, String reason) {
         var move = CatalogChange.Move.newBuilder()

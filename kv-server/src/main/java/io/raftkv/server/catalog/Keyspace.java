@@ -105,6 +105,10 @@ public record Keyspace(
                 keepsPreferred ? preferred : 0);
     }
 
+    Keyspace withSize(int newReplicas, long newQuotaBytes) {
+        return new Keyspace(group, name, newReplicas, newQuotaBytes, founders, replicas, leader, term, preferred);
+    }
+
     Keyspace withLeadership(long newLeader, long newTerm, long newPreferred) {
         return new Keyspace(
                 group,

@@ -11,6 +11,7 @@ import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
 import io.raftkv.client.proto.raftkv.KeyspaceStatusResponse;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.CatalogException;
@@ -21,12 +22,10 @@ import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.CatalogChange;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An operator's requests about keyspaces, on any machine; see {@code keyspaces.proto}. Independent of gRPC, and checks
@@ -52,13 +51,20 @@ public final class KeyspaceAdmin {
 
     /** Adds a keyspace. It serves a moment later. */
     public CompletableFuture<KeyspacePlan> add(AddKeyspaceRequest request) {
+        return add(request, 0);
+    }
+
+    private CompletableFuture<KeyspacePlan> add(AddKeyspaceRequest request, int rate) {
         int replicas = request.getReplicas() == 0 ? DEFAULT_REPLICAS : request.getReplicas();
-        var change = Changes.add(request.getName(), replicas, request.getQuotaBytes());
+        var change = Changes.add(request.getName(), replicas, request.getQuotaBytes(), rate);
         return decide(request.getDryRun(), layout -> {
             Layout next = layout.after(change);
             requireMachines(layout, replicas);
             var steps = new ArrayList<String>();
             steps.add(request.getName() + ": add it, with " + replicas + (replicas == 1 ? " replica" : " replicas"));
+            if (rate != 0) {
+                steps.add(request.getName() + ": " + describeRate(rate));
+            }
             if (request.getDryRun()) {
                 long group = keyspace(next, request.getName()).group();
                 forecast(next).about(group).forEach(note -> steps.add(note.toString()));
@@ -69,6 +75,59 @@ public final class KeyspaceAdmin {
             }
             return new Decision(change, steps);
         });
+    }
+
+    /** Changes the settings of a keyspace, or adds one with a rate. The controller then adds or removes replicas. */
+    public CompletableFuture<KeyspacePlan> set(SetKeyspaceRequest request) {
+        return level.hasReached(CommonLevel.KEYSPACE_SETTINGS).thenCompose(all -> {
+            refuseIf(!all, "some members run a version that cannot change or limit a keyspace; upgrade them first");
+            if (!request.getAdd()) {
+                return decide(request.getDryRun(), layout -> configure(layout, request));
+            }
+            var plain = AddKeyspaceRequest.newBuilder()
+                    .setName(request.getName())
+                    .setReplicas(request.getReplicas())
+                    .setQuotaBytes(request.getQuotaBytes())
+                    .setDryRun(request.getDryRun());
+            return add(plain.build(), request.getRate());
+        });
+    }
+
+    private static Decision configure(Layout layout, SetKeyspaceRequest request) {
+        Keyspace old = keyspace(layout, request.getName());
+        if (!request.hasReplicas() && !request.hasQuotaBytes() && !request.hasRate()) {
+            throw new CatalogException(INVALID_ARGUMENT, "give a number of replicas, a quota or a rate");
+        }
+        var change = Changes.configure(
+                old.group(),
+                request.hasReplicas() ? request.getReplicas() : null,
+                request.hasQuotaBytes() ? request.getQuotaBytes() : null,
+                request.hasRate() ? request.getRate() : null);
+        Layout next = layout.after(change);
+        var steps = new ArrayList<String>();
+        if (request.hasQuotaBytes()) {
+            steps.add("set its quota to "
+                    + (request.getQuotaBytes() == 0 ? "that of the servers" : request.getQuotaBytes() + " bytes")
+                    + "; if it has the alarm NOSPACE, clear that with: kvctl --keyspace " + old.name()
+                    + " alarm disarm");
+        }
+        if (request.hasRate()) {
+            steps.add(describeRate(request.getRate()));
+        }
+        if (request.hasReplicas()) {
+            if (request.getReplicas() > old.wantedReplicas()) {
+                requireMachines(layout, request.getReplicas());
+            }
+            steps.add(
+                    "change the number of its replicas from " + old.wantedReplicas() + " to " + request.getReplicas());
+            forecast(next).about(old.group()).forEach(note -> steps.add(note.text()));
+        }
+        return new Decision(
+                change, steps.stream().map(step -> old.name() + ": " + step).toList());
+    }
+
+    private static String describeRate(int rate) {
+        return rate == 0 ? "do not limit its rate" : "let each replica admit " + rate + " requests per second";
     }
 
     private static void requireMachines(Layout layout, int replicas) {
@@ -113,7 +172,7 @@ public final class KeyspaceAdmin {
             refuseIf(there != null && !there.isLeaving(), cannot + "it already has a replica there");
             refuseIf(there == null && keyspace.isMoving(), cannot + "another move is under way; wait until it is done");
             Assignment old = request.getFrom().isEmpty()
-                    ? mostDispensable(layout, keyspace, to)
+                    ? layout.mostDispensable(keyspace, to::failsWith)
                     : keyspace.replicaOn(machine(layout, request.getFrom()).id());
             if (old == null) {
                 throw new CatalogException(FAILED_PRECONDITION, cannot + "it has no replica on " + request.getFrom());
@@ -129,18 +188,6 @@ public final class KeyspaceAdmin {
                     List.of(keyspace.name() + ": move the replica on " + layout.nameOf(old.machine()) + " to "
                             + layout.nameOf(to.id())));
         });
-    }
-
-    private static @Nullable Assignment mostDispensable(Layout layout, Keyspace keyspace, Machine to) {
-        return keyspace.staying().stream()
-                .max(Comparator.<Assignment, Boolean>comparing(
-                                replica -> layout.machineOf(replica).failsWith(to))
-                        .thenComparing(replica -> !keyspace.votes(replica))
-                        .thenComparing(replica -> !layout.works(replica))
-                        .thenComparing(replica -> layout.machineOf(replica).draining())
-                        .thenComparingInt(replica -> layout.replicasOn(replica.machine()))
-                        .thenComparing(replica -> replica.server() != keyspace.leader()))
-                .orElse(null);
     }
 
     /** Begins to move all replicas away from a machine, or lets it have replicas again. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * var environment = launch.environment(host.environmentOf(launch.replica()));
  * }</pre>
  *
- * @param keyspace has the name and the quota, which never change
+ * @param keyspace as the catalog lists it now; its quota may change later
  * @param replica the replica to start
  */
 public record Launch(Keyspace keyspace, Replica replica) {

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A catalog together with the members of the first keyspace: what is where, and where more would fit. Immutable. */
 final class Layout {
@@ -116,6 +118,19 @@ final class Layout {
                         .filter(machine -> hasAsMuchRoom(machine, roomiest))
                         .min(Comparator.<Machine>comparingInt(machine -> replicasOn(machine.id()))
                                 .thenComparingLong(machine -> -machine.roomBytes())));
+    }
+
+    /** The staying replica that a keyspace needs least, above all one on a machine that is in the way. Null if none. */
+    @Nullable
+    Assignment mostDispensable(Keyspace keyspace, Predicate<Machine> isInTheWay) {
+        return keyspace.staying().stream()
+                .max(Comparator.<Assignment, Boolean>comparing(replica -> isInTheWay.test(machineOf(replica)))
+                        .thenComparing(replica -> !keyspace.votes(replica))
+                        .thenComparing(replica -> !works(replica))
+                        .thenComparing(replica -> machineOf(replica).draining())
+                        .thenComparingInt(replica -> replicasOn(replica.machine()))
+                        .thenComparing(replica -> replica.server() != keyspace.leader()))
+                .orElse(null);
     }
 
     static boolean hasAsMuchRoom(Machine machine, Machine other) {

@@ -116,6 +116,10 @@ final class Planner {
             explain(keyspace, "has no majority; bring its machines back, or remove it");
             return;
         }
+        if (keyspace.staying().size() > keyspace.wantedReplicas()) {
+            shrink(keyspace);
+            return;
+        }
         for (Assignment replica : keyspace.staying()) {
             if (replica.isLost() || layout.machineOf(replica).health() == Machine.Health.GONE) {
                 replace(
@@ -133,6 +137,25 @@ final class Planner {
                     "it has only " + keyspace.staying().size() + " of " + keyspace.wantedReplicas(),
                     copiesAtOnce);
         }
+    }
+
+    /**
+     * Replicas that work leave last, and one at a time. Otherwise the group might remove them while it still needs them
+     * for its majority.
+     */
+    private void shrink(Keyspace keyspace) {
+        Assignment surplus = layout.mostDispensable(keyspace, machine -> false);
+        if (surplus != null && (!layout.works(surplus) || !keyspace.votes(surplus) || !keyspace.isMoving())) {
+            String reason = "the keyspace should have only " + keyspace.wantedReplicas();
+            giveUp(keyspace, surplus, reason);
+        }
+    }
+
+    private void giveUp(Keyspace keyspace, Assignment replica, String reason) {
+        take(
+                keyspace,
+                Changes.move(keyspace.group(), replica.server(), 0, reason),
+                "remove the replica on " + nameOf(replica) + ", because " + reason);
     }
 
     private void vacate(Keyspace keyspace) {
@@ -165,10 +188,7 @@ final class Planner {
         Machine target = layout.best(freePlaces(keyspace, old)).orElseGet(() -> formerPlace(keyspace, old));
         long server = old == null ? 0 : old.server();
         if (target == null && old != null && old.isLost()) {
-            take(
-                    keyspace,
-                    Changes.move(keyspace.group(), server, 0, reason),
-                    "remove the replica on " + nameOf(old) + ", because " + reason);
+            giveUp(keyspace, old, reason);
         } else if (target == null) {
             explain(keyspace, "should " + what + ", because " + reason + ", but " + NO_PLACE);
         } else if (layout.copies() >= maxCopies) {

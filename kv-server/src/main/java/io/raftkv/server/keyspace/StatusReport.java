@@ -36,6 +36,7 @@ record StatusReport(Layout layout, Plan plan) {
                 .setGroup(keyspace.group())
                 .setWantedReplicas(keyspace.wantedReplicas())
                 .setQuotaBytes(keyspace.quotaBytes())
+                .setRate(layout.catalog().rateOf(keyspace.group()))
                 .setCondition(conditionOf(keyspace))
                 .setLeader(leader == null ? "" : layout.nameOf(leader.machine()));
         for (Assignment replica : keyspace.replicas()) {
@@ -68,7 +69,9 @@ record StatusReport(Layout layout, Plan plan) {
         if (layout.workingVoters(keyspace) < keyspace.wantedReplicas()) {
             return Condition.DEGRADED;
         }
-        return keyspace.isMoving() ? Condition.MOVING : Condition.READY;
+        return keyspace.isMoving() || keyspace.replicas().size() > keyspace.wantedReplicas()
+                ? Condition.MOVING
+                : Condition.READY;
     }
 
     private static String stateOf(Keyspace keyspace, Assignment replica) {
@@ -86,7 +89,8 @@ record StatusReport(Layout layout, Plan plan) {
             return "is lost, because " + replica.trouble();
         }
         if (replica.isLeaving()) {
-            return "leaves once its successor votes, because " + replica.whyLeaving();
+            boolean waits = keyspace.staying().stream().filter(keyspace::votes).count() < keyspace.wantedReplicas();
+            return (waits ? "leaves once its successor votes" : "is leaving") + ", because " + replica.whyLeaving();
         }
         if (!layout.works(replica)) {
             return "does not answer";

@@ -19,9 +19,9 @@ public final class SpaceQuota {
     /** No limit. */
     public static final SpaceQuota NONE = new SpaceQuota(0, () -> 0);
 
-    private final long bytes;
     private final LongSupplier size;
     private final AtomicLong estimate;
+    private volatile long bytes;
     private volatile Supplier<CompletableFuture<?>> alarm = () -> CompletableFuture.completedFuture(null);
 
     /**
@@ -41,6 +41,12 @@ public final class SpaceQuota {
         return bytes;
     }
 
+    /** Changes the maximum size; 0 or negative for no limit. An active alarm stays active. */
+    public void resize(long newBytes) {
+        bytes = Math.max(0, newBytes);
+        estimate.set(bytes); // measured at the next request
+    }
+
     /**
      * Sets how the alarm is raised. The result completes when this member knows that it is active.
      *
@@ -52,12 +58,19 @@ public final class SpaceQuota {
 
     /** Measures the store, and returns whether its size has reached the quota. */
     public boolean isExceeded() {
-        return bytes > 0 && measure() >= bytes;
+        long max = bytes;
+        return max > 0 && measure() >= max;
     }
 
     /** Whether the store can accept a request that needs this much space. */
     boolean admits(long needed) {
-        return bytes == 0 || needed == 0 || estimate.addAndGet(needed) < bytes || measure() + needed < bytes;
+        long max = bytes;
+        return max == 0 || needed == 0 || mayFit(estimate.addAndGet(needed), max) || measure() + needed < max;
+    }
+
+    /** The estimate overflows if the quota is close to the largest number. */
+    private static boolean mayFit(long estimated, long max) {
+        return estimated >= 0 && estimated < max;
     }
 
     /** Refuses a request that is not admitted: raises the alarm, and then fails with {@link KvError#NO_SPACE}. */

@@ -29,8 +29,11 @@ public final class CommonLevel {
     /** The catalog of keyspaces. */
     public static final int KEYSPACES = 5;
 
+    /** The rate of a keyspace, and changes of its quota and its number of replicas. */
+    public static final int KEYSPACE_SETTINGS = 6;
+
     /** The level of this release. */
-    public static final int OWN = KEYSPACES;
+    public static final int OWN = KEYSPACE_SETTINGS;
 
     private final RaftNode<?> node;
     private final ReplicatedStore store;
@@ -49,7 +52,7 @@ public final class CommonLevel {
     }
 
     /** Whether all members have reached a level. A member that has never run counts as one of this release. */
-    private CompletableFuture<Boolean> hasReached(int level) {
+    public CompletableFuture<Boolean> hasReached(int level) {
         if (reached >= level) {
             return CompletableFuture.completedFuture(true);
         }

@@ -36,7 +36,8 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
         SESSIONS(3),
         ALARMS(4),
         AUTH(5),
-        CATALOG(6);
+        CATALOG(6),
+        KEYSPACE_SETTINGS(7);
 
         private final long version;
 

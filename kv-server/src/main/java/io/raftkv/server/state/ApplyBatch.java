@@ -76,7 +76,7 @@ public final class ApplyBatch implements AutoCloseable {
     private final RecentEvents.Batch events;
     private final BatchLeases leases;
     private final Sessions sessions;
-    private final StoreState.Format format;
+    private StoreState.Format format;
     private final int deletesPerStep;
     private AuthState auth;
     private Catalog catalog;
@@ -151,6 +151,9 @@ public final class ApplyBatch implements AutoCloseable {
             var next = catalog.after(change);
             CatalogRecords.replace(transaction, catalog, next);
             catalog = next;
+            if (change.hasConfigure() || change.hasAddWithRate()) {
+                format = format.atLeast(StoreState.Format.KEYSPACE_SETTINGS);
+            }
             return CatalogAnswer.getDefaultInstance();
         } catch (CatalogException refused) {
             return refused.toAnswer();

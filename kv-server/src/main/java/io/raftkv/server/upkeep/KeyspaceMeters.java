@@ -45,11 +45,9 @@ public final class KeyspaceMeters implements AutoCloseable {
                         "1 if the replica knows a leader",
                         () -> node.status().leader() == 0 ? 0 : 1),
                 gauge("is.leader", "1 if the replica leads", () -> node.status().role() == RoleName.LEADER ? 1 : 0),
-                gauge("db", "Size of the replica's store", store::sizeInBytes).baseUnit(BaseUnits.BYTES)));
-        if (quota.bytes() > 0) {
-            gauges.add(gauge("quota", "Size of the store at which puts are refused", quota::bytes)
-                    .baseUnit(BaseUnits.BYTES));
-        }
+                gauge("db", "Size of the replica's store", store::sizeInBytes).baseUnit(BaseUnits.BYTES),
+                gauge("quota", "Size of the store at which puts are refused; 0 for none", quota::bytes)
+                        .baseUnit(BaseUnits.BYTES)));
         for (var kind : List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)) {
             gauges.add(gauge(
                             "alarms",

@@ -64,6 +64,7 @@ import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SessionGrpc;
+import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceRequest;
 import io.raftkv.client.proto.v3electionpb.CampaignRequest;
 import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
@@ -141,6 +142,7 @@ final class ExpectedRights {
                         "---y-y"),
                 new Row(KeyspacesGrpc.getWhichMethod(), WhichKeyspaceRequest.getDefaultInstance(), "yyyyyy"),
                 new Row(KeyspacesGrpc.getAddMethod(), AddKeyspaceRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getSetMethod(), SetKeyspaceRequest.getDefaultInstance(), "-----y"),
                 new Row(KeyspacesGrpc.getRemoveMethod(), RemoveKeyspaceRequest.getDefaultInstance(), "-----y"),
                 new Row(KeyspacesGrpc.getMoveMethod(), MoveKeyspaceRequest.getDefaultInstance(), "-----y"),
                 new Row(KeyspacesGrpc.getDrainMethod(), DrainMachineRequest.getDefaultInstance(), "-----y"),

@@ -92,6 +92,36 @@ class CatalogTest {
     }
 
     @Test
+    void settingsAreStoredInAFormatThatEarlierReleasesRefuse() throws Exception {
+        make(Changes.configure(2, 3, null, 50), Changes.configure(2, null, 5L, null), Changes.add("b", 1, 0, 7));
+
+        var stored = new MvccStore(memory).catalog();
+        assertThat(stored.keyspace(2).wantedReplicas()).isEqualTo(3);
+        assertThat(stored.keyspace(2).quotaBytes()).isEqualTo(5);
+        assertThat(List.of(stored.rateOf(2), stored.rateOf(5))).containsExactly(50, 7);
+        assertThat(store.state().format()).isEqualTo(StoreState.Format.KEYSPACE_SETTINGS);
+
+        make(Changes.configure(2, null, null, 0), Changes.remove(5));
+        assertThat(new MvccStore(memory).catalog().ratesByGroup()).isEmpty();
+    }
+
+    @Test
+    void invalidSettingsChangeNothing() throws Exception {
+        make(Changes.moveByHand(2, 3, -4));
+        var before = store.catalog();
+
+        assertThat(refusalOf(Changes.configure(2, 8, 5L, 5))).contains("1 to 7");
+        assertThat(refusalOf(Changes.configure(2, 3, -1L, 5))).contains("negative");
+        assertThat(refusalOf(Changes.configure(2, 3, 5L, -1))).contains("the rate must be");
+        assertThat(refusalOf(Changes.add("b", 1, 0, Catalog.MAX_RATE + 1))).contains("the rate must be");
+        assertThat(refusalOf(Changes.configure(2, 1, 5L, 5))).contains("joining or leaving");
+        assertThat(refusalOf(Changes.move(2, 4, 0, "no reason"))).contains("lost or surplus");
+
+        assertThat(store.catalog()).isEqualTo(before);
+        assertThat(store.state().format()).isEqualTo(StoreState.Format.CATALOG);
+    }
+
+    @Test
     void snapshotCarriesTheCatalogAndItsListenersAreTold() throws Exception {
         var otherMemory = new MemoryStore();
         var other = new MvccStore(otherMemory);
@@ -143,7 +173,7 @@ class CatalogTest {
         assertThat(refusalOf(Changes.moveByHand(2, 3, 1))).contains("already has a replica");
         assertThat(refusalOf(Changes.moveByHand(2, 3, 2))).contains("already has a replica");
         assertThat(refusalOf(Changes.moveByHand(2, 3, 3))).contains("failure domain west");
-        assertThat(refusalOf(Changes.moveByHand(2, 3, 0))).contains("only a lost replica");
+        assertThat(refusalOf(Changes.moveByHand(2, 3, 0))).contains("only a lost or surplus replica");
         assertThat(refusalOf(Changes.moveByHand(2, 4, 3))).isEmpty();
     }
 

@@ -9,6 +9,7 @@ import io.raftkv.client.proto.raftkv.KeyspaceStatus.Condition;
 import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.kv.ReplicatedStore;
@@ -31,6 +32,13 @@ class ControlPlaneTest {
                 .setName(name)
                 .setFrom(from == 0 ? "" : "" + from)
                 .setTo("" + to)
+                .build();
+    }
+
+    private static SetKeyspaceRequest resize(String name, int replicas) {
+        return SetKeyspaceRequest.newBuilder()
+                .setName(name)
+                .setReplicas(replicas)
                 .build();
     }
 
@@ -93,6 +101,50 @@ class ControlPlaneTest {
 
         assertThatThrownBy(() -> machines.add("a", 3)).hasMessageContaining("does not support keyspaces");
         assertThat(machines.catalog().isUsed()).isFalse();
+
+        machines.await(store.remember(MemberAttributes.newBuilder()
+                .setId(2)
+                .setLevel(CommonLevel.KEYSPACES)
+                .build()));
+        machines.add("a", 3);
+        assertThatThrownBy(() -> machines.admin(admin -> admin.set(resize("a", 1))))
+                .hasMessageContaining("upgrade them first");
+    }
+
+    @Test
+    void keyspaceGrowsAndShrinksWithItsData() {
+        var machines = new Machines(1, 5);
+        machines.add("a", 1);
+        long writes = machines.write("a");
+
+        for (int replicas : List.of(5, 2, 3, 1)) {
+            machines.admin(admin -> admin.set(resize("a", replicas)));
+            machines.until(() -> machines.isWhole("a")
+                    && machines.cluster.ids().stream()
+                                    .mapToInt(id -> machines.site(id).list().size())
+                                    .sum()
+                            == replicas);
+
+            assertThat(machines.write("a")).isEqualTo(++writes);
+        }
+        assertThatThrownBy(() -> machines.admin(admin -> admin.set(resize("a", 6))))
+                .hasMessageContaining("6 replicas need 6 machines");
+    }
+
+    @Test
+    void shrinkingKeyspaceGivesUpItsSilentReplicasFirst() {
+        var machines = new Machines(1, 5);
+        machines.add("a", 5);
+        machines.until(() -> machines.isWhole("a"));
+        machines.write("a");
+        machines.cluster.crash(4);
+        machines.cluster.crash(5);
+        machines.runFor(10);
+
+        machines.admin(admin -> admin.set(resize("a", 1)));
+        machines.until(() -> machines.isWhole("a"));
+
+        assertThat(machines.write("a")).isEqualTo(2);
     }
 
     @Test
@@ -349,7 +401,7 @@ class ControlPlaneTest {
         names.forEach(machines::write);
         for (int step = 0; step < 40; step++) {
             long id = 1 + random.nextInt(5);
-            switch (random.nextInt(6)) {
+            switch (random.nextInt(7)) {
                 case 0, 1 -> machines.ask(admin -> admin.move(move(names.get(random.nextInt(3)), 0, id)));
                 case 2 ->
                     machines.ask(admin ->
@@ -359,6 +411,7 @@ class ControlPlaneTest {
                     machines.cluster.crash(id);
                 }
                 case 4 -> machines.cluster.network().unplug(id);
+                case 5 -> machines.ask(admin -> admin.set(resize("b", 1 + random.nextInt(5))));
                 default -> machines.cluster.ids().forEach(machines.cluster.network()::plugIn);
             }
             machines.simulation.runFor(Duration.ofMillis(1L << random.nextInt(13)));
@@ -375,7 +428,7 @@ class ControlPlaneTest {
                 && machines.cluster.ids().stream()
                                 .mapToInt(id -> machines.site(id).list().size())
                                 .sum()
-                        == 7);
+                        == 4 + machines.keyspace("b").wantedReplicas());
         assertThat(names).as("seed " + seed).allMatch(name -> machines.write(name) == 2);
     }
 }
