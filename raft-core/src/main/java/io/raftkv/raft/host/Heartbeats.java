@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The heartbeats between hosts. Each one lists all idle replicas that concern its receiver, not the changes, so a lost
  * one does no harm. A replica is woken only if what its peers' hosts say about its group changes, or if a host falls
  * silent or returns.
+ *
+ * <p>A host that receives a heartbeat when its own are almost due sends them at once. So the hosts fall into step, and
+ * each wakes for a whole round of heartbeats, which costs less than waking for each one.
  */
 final class Heartbeats implements LoopBody {
 
@@ -43,10 +46,10 @@ final class Heartbeats implements LoopBody {
 
     private volatile boolean isOutdated;
 
-    /** What this host says, by receiver. This and the next field belong to the loop. */
+    /** What this host says, by receiver. Belongs to the loop. */
     private SortedMap<Long, List<Idle>> outgoing = new TreeMap<>();
 
-    private long nextBeat = Long.MIN_VALUE;
+    private volatile long nextBeat = Long.MIN_VALUE;
 
     /** @param berths the running replicas, by group; kept up to date by the caller */
     Heartbeats(HostConfig config, Environment environment, SharedTransport transport, Map<Long, Berth> berths) {
@@ -88,8 +91,20 @@ final class Heartbeats implements LoopBody {
     }
 
     /** Handles the heartbeat of another host. Any thread may call it. */
-    synchronized void receive(Freight.Heartbeat heartbeat) {
+    void receive(Freight.Heartbeat heartbeat) {
         long now = environment.nanoTime();
+        remember(heartbeat, now);
+        if (isTimeToBeat(now)) {
+            loop.takeTurnAfterwards();
+        }
+    }
+
+    /** From half of the interval on. Any sooner, and two hosts could answer each other without a pause. */
+    private boolean isTimeToBeat(long now) {
+        return now + config.heartbeatInterval().toNanos() / 2 >= nextBeat;
+    }
+
+    private synchronized void remember(Freight.Heartbeat heartbeat, long now) {
         Heard before = heard.get(heartbeat.from());
         if (before != null && before.isRecent() && before.idle().equals(heartbeat.idle())) {
             heard.put(heartbeat.from(), new Heard(now, before.idle(), before.byGroup(), true));
@@ -119,7 +134,7 @@ final class Heartbeats implements LoopBody {
             isOutdated = false;
             outgoing = compose();
         }
-        if (now >= nextBeat) {
+        if (isTimeToBeat(now)) {
             nextBeat = now + config.heartbeatInterval().toNanos();
             outgoing.forEach((host, idle) -> transport.carry(new Freight.Heartbeat(config.self(), host, idle)));
         }

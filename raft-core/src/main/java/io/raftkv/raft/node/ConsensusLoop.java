@@ -17,7 +17,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The first stage. It owns {@link Raft}. In each turn it passes all queued inputs to the core, one at a time, lets the
@@ -52,9 +51,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final Lag lag = new Lag();
     private final Participation participation;
     private final Loop loop;
-
-    /** Null without a host. */
-    private final @Nullable Rest rest;
+    private final Rest rest;
 
     /**
      * From peers. Bounded; messages that do not fit are dropped. Separate from client requests, so that a flood of them
@@ -103,8 +100,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 now - config.headStartNanos(environment));
         this.core = new ObservedCore(raft, environment.observer(), now);
         this.loop = environment.newLoop("raft-consensus", new FailStop(this, onFailure));
-        Host host = environment.host();
-        this.rest = host == null ? null : new Rest(host, raft, core, now);
+        this.rest = new Rest(environment.host(), raft, core, now);
         this.maxBytesPerForce = APPENDS_PER_FORCE * config.raft().windows().maxAppendBytes();
         this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
         this.writer = new LogWriter(storage, maxBytesPerForce, environment, raft.self(), this, metrics, onFailure);
@@ -154,12 +150,14 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         writer.start(loop::wake);
         snapshots.loop().start();
         loop.start();
+        // The connections of a host often bring several messages for a group at once, which then share a turn.
+        Runnable onMessage = environment.host() == null ? loop::takeTurn : loop::takeTurnAfterwards;
         participation.start(new Transport.Receiver() {
             // Drops the message if the queue is full, as a network would.
             @Override
             public void receive(Message message) {
                 if (messages.offer(message)) {
-                    loop.takeTurn();
+                    onMessage.run();
                 }
             }
 
@@ -293,9 +291,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     @Override
     public long run(long now) {
-        if (rest != null) {
-            rest.awake(now);
-        }
+        rest.awake(now);
         for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
             completion.run();
         }
@@ -310,7 +306,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             return Math.min(participation.remind(now), requests.nextDeadline());
         }
         boolean isBusy = requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
-        boolean rests = rest != null && rest.begins(now, isBusy);
+        boolean rests = rest.begins(now, isBusy);
         writer.watchSpace(!rests);
         if (!rests && now >= raft.nextDeadline()) {
             step(new Input.Tick());
@@ -364,9 +360,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     private void step(Input input) {
         long now = environment.nanoTime();
-        if (rest != null) {
-            rest.notice(input, now);
-        }
+        rest.notice(input, now);
         core.step(now, input);
     }
 

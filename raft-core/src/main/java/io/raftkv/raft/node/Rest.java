@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rest {
 
-    private final Host host;
+    /** Without a host, the node never rests. */
+    private final @Nullable Host host;
+
     private final Raft raft;
     private final ObservedCore core;
 
@@ -39,7 +41,7 @@ final class Rest {
     private long lastWork;
     private @Nullable Idle announced;
 
-    Rest(Host host, Raft raft, ObservedCore core, long now) {
+    Rest(@Nullable Host host, Raft raft, ObservedCore core, long now) {
         this.host = host;
         this.raft = raft;
         this.core = core;
@@ -48,6 +50,9 @@ final class Rest {
 
     /** Must be called at the start of each turn, before any other step. */
     void awake(long now) {
+        if (host == null || witnesses.isEmpty()) {
+            return;
+        }
         witnesses.sort((one, other) -> Long.compare(host.lastHeard(one), host.lastHeard(other)));
         for (long peer : witnesses) {
             core.step(Math.min(now, host.lastHeard(peer)), new Input.MessageReceived(heartbeatOf(peer)));
@@ -82,19 +87,23 @@ final class Rest {
      * @param isBusy whether a request or a write is unfinished, or the node waits for free disk space
      */
     boolean begins(long now, boolean isBusy) {
-        Idle idle = isBusy ? null : idle(now);
+        if (host == null) {
+            return false;
+        }
+        Idle idle = isBusy ? null : idle(host.group(), now);
         if (!Objects.equals(idle, announced)) {
             announced = idle;
             host.announce(idle);
         }
-        boolean rests = idle != null && (raft.isLeader() ? followersAgree(idle) : agrees(raft.leader(), idle));
+        boolean rests =
+                idle != null && (raft.isLeader() ? followersAgree(host, idle) : agrees(host, raft.leader(), idle));
         if (!rests) {
             witnesses.clear();
         }
         return rests;
     }
 
-    private @Nullable Idle idle(long now) {
+    private @Nullable Idle idle(long group, long now) {
         var members = raft.configuration();
         boolean isIdle = now - lastWork >= raft.config().electionTimeout().toNanos()
                 && raft.leader() != 0
@@ -104,7 +113,7 @@ final class Rest {
                 && members.joining().isEmpty();
         return isIdle
                 ? new Idle(
-                        host.group(),
+                        group,
                         raft.self(),
                         raft.currentTerm(),
                         raft.leader(),
@@ -112,9 +121,9 @@ final class Rest {
                 : null;
     }
 
-    private boolean followersAgree(Idle idle) {
+    private boolean followersAgree(Host host, Idle idle) {
         for (long member : raft.configuration().members()) {
-            if (member != raft.self() && !agrees(member, idle) && host.recentHeartbeat(member) != null) {
+            if (member != raft.self() && !agrees(host, member, idle) && host.recentHeartbeat(member) != null) {
                 return false;
             }
         }
@@ -122,7 +131,7 @@ final class Rest {
     }
 
     /** Whether a peer is idle in the same state. If so, it becomes a witness. */
-    private boolean agrees(long peer, Idle own) {
+    private boolean agrees(Host host, long peer, Idle own) {
         var heartbeat = host.recentHeartbeat(peer);
         return heartbeat != null && own.of(peer).equals(heartbeat.idle()) && witnesses.add(peer);
     }

@@ -2,6 +2,7 @@ package io.raftkv.raft.host;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.Host;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
@@ -37,6 +38,7 @@ final class Hosts {
 
     private final Map<Long, RaftHost> hosts = new HashMap<>();
     private final Map<Replica, RaftNode<Long>> nodes = new LinkedHashMap<>();
+    private final Map<Replica, Host> berths = new HashMap<>();
     private final Map<Long, SimulatedGroup> checked = new HashMap<>();
 
     Hosts(long seed, int machineCount, int groupCount) {
@@ -78,6 +80,7 @@ final class Hosts {
                 .withPersistEvery(new RaftNodeConfig.PersistEvery(40, 1 << 20));
         var counter = new InMemoryStateMachine<>(environment.disk(), new Counter());
         var its = checked.computeIfAbsent(group, any -> new SimulatedGroup(() -> "group " + group, raft -> turns++));
+        berths.put(replica, environment.host());
         nodes.put(replica, its.start(config, environment, counter));
     }
 
@@ -87,6 +90,11 @@ final class Hosts {
 
     RaftNode<Long> node(long group, long host) {
         return nodes.get(new Replica(group, serverOn(host)));
+    }
+
+    /** When a host has received the last heartbeat of another, by its own clock. */
+    long lastHeard(long host, long from) {
+        return berths.get(new Replica(groups.getFirst(), serverOn(host))).lastHeard(serverOn(from));
     }
 
     void restart(long id) {

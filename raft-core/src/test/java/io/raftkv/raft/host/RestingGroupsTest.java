@@ -8,11 +8,13 @@ import io.raftkv.raft.sim.Link;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestingGroupsTest {
     private static final long GROUP = 2;
@@ -54,6 +56,30 @@ class RestingGroupsTest {
         assertRests(hosts);
         assertThat(hosts.groups.stream().map(group -> hosts.node(group, 1).term()))
                 .isEqualTo(terms);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 70, 100, 150})
+    void hostsFallIntoStepAndSendFiveHeartbeatsPerElectionTimeout(int lateMillis) {
+        var hosts = resting(8, 3, 1);
+        hosts.machines.kill(3);
+        hosts.simulation.runFor(Duration.ofMillis(lateMillis));
+        hosts.restart(3);
+        hosts.runFor(5);
+
+        var fromSecond = new TreeSet<Long>();
+        var fromThird = new TreeSet<Long>();
+        for (int look = 0; look < 200; look++) {
+            hosts.simulation.runFor(Duration.ofMillis(10));
+            fromSecond.add(hosts.lastHeard(1, 2));
+            fromThird.add(hosts.lastHeard(1, 3));
+        }
+
+        assertThat(fromThird).hasSizeBetween(10, 12);
+        long middle = fromThird.higher(fromThird.higher(fromThird.first()));
+        assertThat(fromSecond)
+                .anyMatch(
+                        time -> Math.abs(time - middle) < Duration.ofMillis(10).toNanos());
     }
 
     @Test
