@@ -2,8 +2,6 @@ package io.raftkv.server.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +16,23 @@ public final class RecentEvents {
     /** The estimated memory of an event in addition to its bytes: its objects and their entries in lists. */
     private static final long OVERHEAD_BYTES = 120;
 
-    /** The events of one revision. */
-    private record Events(List<StoredVersion> versions, long bytes) {}
+    private static final Events DISCARDED = new Events(0);
 
-    /** Collects the events of a batch. Not thread-safe. */
+    /** The events of one revision. */
+    private static final class Events {
+        private final long revision;
+        private final List<StoredVersion> versions = new ArrayList<>(1);
+        private long bytes;
+
+        Events(long revision) {
+            this.revision = revision;
+        }
+    }
+
+    /** Collects the events of a batch, whose revisions must follow each other. Not thread-safe. */
     public static final class Batch {
         private final long maxBytes;
-        private final NavigableMap<Long, List<StoredVersion>> revisions = new TreeMap<>();
+        private final List<Events> revisions = new ArrayList<>();
         private long bytes;
 
         private Batch(long maxBytes) {
@@ -32,17 +40,26 @@ public final class RecentEvents {
         }
 
         void add(long revision, StoredVersion version) {
-            bytes += sizeOf(version);
-            if (bytes <= maxBytes) {
-                revisions.computeIfAbsent(revision, unused -> new ArrayList<>()).add(version);
-            } else {
+            long size = OVERHEAD_BYTES + version.key().length + version.stored().length;
+            bytes += size;
+            if (bytes > maxBytes) {
                 revisions.clear(); // an incomplete batch is useless
+                return;
             }
+            if (revisions.isEmpty() || revisions.getLast().revision != revision) {
+                revisions.add(new Events(revision));
+            }
+            revisions.getLast().versions.add(version);
+            revisions.getLast().bytes += size;
         }
     }
 
     private final long maxBytes;
-    private final NavigableMap<Long, Events> revisions = new TreeMap<>();
+
+    /** Without a gap, oldest first. The first {@link #discarded} elements are empty, and are removed together. */
+    private final List<Events> revisions = new ArrayList<>();
+
+    private int discarded;
     private long bytes;
 
     /** Creates an empty collection that keeps about {@code maxBytes}. */
@@ -60,19 +77,21 @@ public final class RecentEvents {
             clear();
             return;
         }
-        batch.revisions.forEach((revision, versions) -> {
-            long size = versions.stream().mapToLong(RecentEvents::sizeOf).sum();
-            revisions.put(revision, new Events(versions, size));
-            bytes += size;
-        });
+        revisions.addAll(batch.revisions);
+        bytes += batch.bytes;
         while (bytes > maxBytes) {
-            bytes -= revisions.pollFirstEntry().getValue().bytes();
+            bytes -= revisions.set(discarded++, DISCARDED).bytes;
+        }
+        if (discarded > revisions.size() / 2) {
+            revisions.subList(0, discarded).clear();
+            discarded = 0;
         }
     }
 
     /** Discards all events. Called when the store is replaced. */
     public synchronized void clear() {
         revisions.clear();
+        discarded = 0;
         bytes = 0;
     }
 
@@ -82,20 +101,14 @@ public final class RecentEvents {
      * @param maxEvents after this many events, no further revision is added
      */
     synchronized @Nullable List<StoredVersion> from(long revision, int maxEvents) {
-        if (!revisions.containsKey(revision)) {
+        long first = revisions.isEmpty() ? -1 : revisions.size() - 1 - (revisions.getLast().revision - revision);
+        if (first < discarded || first >= revisions.size()) {
             return null;
         }
         var events = new ArrayList<StoredVersion>();
-        for (Events next : revisions.tailMap(revision, true).values()) {
-            if (events.size() >= maxEvents) {
-                break;
-            }
-            events.addAll(next.versions());
+        for (int i = (int) first; i < revisions.size() && events.size() < maxEvents; i++) {
+            events.addAll(revisions.get(i).versions);
         }
         return events;
-    }
-
-    private static long sizeOf(StoredVersion version) {
-        return OVERHEAD_BYTES + version.key().length + version.stored().length;
     }
 }
