@@ -28,6 +28,9 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #   Tier2...NotifyFreqLog  keep the optimizing compiler away from a method until it has run 131,072 times: a few seconds under
 #                          full load, and many minutes at a hundred writes a second, where compiling costs more than it saves.
 #                          They help only if the archive below was made with them, so RAFTKV_JAVA_OPTS cannot compare them
+#   G1UseConcRefinement, AsyncDeflationInterval
+#                          stop two threads of the JVM from waking 16 times a second in an idle server. With so small a young
+#                          generation, a collection has little to catch up on
 #   Xlog                   sends the JVM's warnings to the log, except those about its class archive
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 # RocksDB would start a shell to find this out.
@@ -40,6 +43,7 @@ jvm_flags=(
   -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled "-Draftkv.native-dir=${cache:+$cache/native}"
   -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200
   -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000
+  -XX:+UnlockDiagnosticVMOptions -XX:-G1UseConcRefinement -XX:AsyncDeflationInterval=10000
   -Draftkv.practice-reads=800
   -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr'
   --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow

@@ -114,6 +114,7 @@ final class FirstReplica {
     private RaftNodeConfig nodeConfig() {
         var usual = RaftConfig.Windows.DEFAULTS;
         var raft = RaftConfig.of(identity.memberId(), identity.firstConfiguration())
+                .withTimers(config.timers().electionTimeout(), config.timers().heartbeatInterval())
                 .withRetainedEntries(config.logKeeping().retainedEntries())
                 .withWindows(new RaftConfig.Windows(
                         usual.maxAppendBytes(),

@@ -107,6 +107,7 @@ final class FurtherReplica {
 
     private RaftNodeConfig nodeConfig(Launch launch) {
         var raft = RaftConfig.of(self, launch.configuration())
+                .withTimers(config.timers().electionTimeout(), heartbeatInterval())
                 .withRetainedEntries(Math.min(config.logKeeping().retainedEntries(), MAX_RETAINED_ENTRIES))
                 .withWindows(new RaftConfig.Windows(
                         MAX_APPEND_BYTES,
@@ -149,6 +150,11 @@ final class FurtherReplica {
         if (isCurrent && Math.max(0, quotaBytes) != replica.quota().bytes()) {
             replica.quota().resize(quotaBytes);
         }
+    }
+
+    /** Each active keyspace sends its own heartbeats, so they are as rare as the flags permit. */
+    private Duration heartbeatInterval() {
+        return config.timers().electionTimeout().dividedBy(5);
     }
 
     /** An idle store does not grow, so it is not measured. */

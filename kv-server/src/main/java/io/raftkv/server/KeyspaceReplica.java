@@ -54,14 +54,12 @@ record KeyspaceReplica(
     private static final int OWN_REQUESTS = 2_000;
 
     /**
-     * The configuration of a node, as far as the flags determine it.
+     * The configuration of a node, as far as it is the same for all keyspaces.
      *
      * @param limits those of the keyspace's clients
      */
     static RaftNodeConfig nodeConfig(ServerConfig config, long clusterId, RaftConfig raft, ClientLimits limits) {
-        var timed = raft.withTimers(
-                config.timers().electionTimeout(), config.timers().heartbeatInterval());
-        var defaults = RaftNodeConfig.of(clusterId, timed);
+        var defaults = RaftNodeConfig.of(clusterId, raft);
         return defaults.withMaxCommandBytes(config.limits().maxRequestBytes())
                 .withRequests(limits.maxWaitingRequests() + OWN_REQUESTS, defaults.requestTimeout())
                 .withPersistEvery(new RaftNodeConfig.PersistEvery(

@@ -30,7 +30,12 @@ public final class PeerWatch implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatch.class);
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
+
+    /** The first looks come sooner, so that a new server can soon compare the clocks. */
+    private static final Duration BETWEEN_FIRST_LOOKS = Duration.ofSeconds(2);
+
+    private static final int FIRST_LOOKS = 5;
 
     /** As in etcd: from 0.1 ms, doubling, to 3.3 s. */
     private static final Duration[] BUCKETS = IntStream.range(0, 16)
@@ -61,8 +66,8 @@ public final class PeerWatch implements Runnable {
     @Override
     public void run() {
         try {
-            while (!Thread.currentThread().isInterrupted()) {
-                Thread.sleep(BETWEEN_LOOKS);
+            for (long looks = 0; !Thread.currentThread().isInterrupted(); looks++) {
+                Thread.sleep(looks < FIRST_LOOKS ? BETWEEN_FIRST_LOOKS : BETWEEN_LOOKS);
                 look();
             }
         } catch (InterruptedException closed) {
