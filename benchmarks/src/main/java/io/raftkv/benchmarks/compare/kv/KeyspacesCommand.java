@@ -36,18 +36,31 @@ public final class KeyspacesCommand implements Callable<Integer> {
     private static final int SERVERS = 5;
     private static final int KEYSPACES = 100;
     private static final int REPLICAS = 3;
+
+    /** In all, whether they are in one keyspace or spread over many. */
     private static final int KEYS = 1_000;
+
+    /** Requests per second at each replica of a keyspace that must leave room for its neighbors. */
+    private static final int RATE = 200;
+
     private static final String MANY = KEYSPACES + " keyspaces";
     private static final String ONE = "1 keyspace";
     private static final String CONCURRENCY = "clients";
-    private static final List<Case> PUTS = List.of(new Case("puts", 300), new Case("puts", 1_500));
+    private static final List<Case> PUTS =
+            List.of(new Case("puts", 300), new Case("puts", 1_500), new Case("puts", 6_000));
     private static final Case ALONE = new Case("puts, the others idle", 1);
     private static final Case BESIDE_BUSY = new Case("puts, one other at full load", 1);
+    private static final Case BESIDE_LIMITED = new Case("puts, one other at its rate", 1);
 
-    /** @param settle how long the servers get to finish their work before their idle cost is measured */
+    /**
+     * How long each part takes.
+     *
+     * @param warmUp under load on all keyspaces; the five compilers need minutes on two cores
+     * @param settle how long the servers get to finish their work before their idle cost is measured
+     */
     private record Plan(int rounds, Duration warmUp, Duration duration, Duration settle) {
         static final Plan QUICK = new Plan(1, Duration.ofSeconds(20), Duration.ofSeconds(8), Duration.ofSeconds(15));
-        static final Plan FULL = new Plan(3, Duration.ofSeconds(60), Duration.ofSeconds(10), Duration.ofSeconds(30));
+        static final Plan FULL = new Plan(3, Duration.ofSeconds(150), Duration.ofSeconds(10), Duration.ofSeconds(30));
 
         Plan rounds(int newRounds) {
             return new Plan(newRounds, warmUp, duration, settle);
@@ -66,13 +79,20 @@ public final class KeyspacesCommand implements Callable<Integer> {
         Servers.prepare(ServerKind.RAFTKV);
         try (var servers = Servers.start(ServerKind.RAFTKV, SERVERS, List.of());
                 var client = new KvClient(KvClientConfig.of(servers.endpoints().toArray(String[]::new)));
-                var load = servers.load(KEYS)) {
+                var many = servers.load(KEYS / KEYSPACES);
+                var one = servers.load(KEYS)) {
             measureIdle(plan, servers, "without further keyspaces");
-            create(client, load);
+            create(client, many);
             measureIdle(plan, servers, "with " + MANY);
             List<Route> all = routes(client);
-            comparePuts(plan, servers, load, all);
-            measureNeighbour(plan, servers, load, all);
+            many.use(all);
+            one.use(to("k0", all));
+            comparePuts(plan, servers, many, one);
+            many.use(to("k1", all));
+            measure(plan, servers, many, MANY, ALONE, 1);
+            measureBeside(plan, servers, many, one, BESIDE_BUSY);
+            client.keyspaces().setRate("k0", RATE);
+            measureBeside(plan, servers, many, one, BESIDE_LIMITED);
             measureIdle(plan, servers, "after the puts");
         }
         String heading = "Many keyspaces on " + SERVERS + " servers; medians of " + plan.rounds() + " rounds. "
@@ -146,33 +166,30 @@ public final class KeyspacesCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private void comparePuts(Plan plan, Servers servers, ClosedLoop load, List<Route> all) throws InterruptedException {
+    private void comparePuts(Plan plan, Servers servers, ClosedLoop many, ClosedLoop one) throws InterruptedException {
         System.err.println("compare: warming up");
-        for (var routes : List.of(all, to("k0", all))) {
-            load.use(routes);
-            load.run(Workload.PUT, PUTS.getFirst().concurrency(), Duration.ZERO, plan.warmUp());
-        }
+        int clients = PUTS.get(1).concurrency();
+        one.run(Workload.PUT, clients, Duration.ZERO, plan.warmUp().dividedBy(5));
+        many.run(Workload.PUT, clients, Duration.ZERO, plan.warmUp());
         for (int round = 1; round <= plan.rounds(); round++) {
             for (Case of : PUTS) {
-                load.use(all);
-                measure(plan, servers, load, MANY, of, round);
-                load.use(to("k0", all));
-                measure(plan, servers, load, ONE, of, round);
+                measure(plan, servers, many, MANY, of, round);
+                measure(plan, servers, one, ONE, of, round);
             }
         }
     }
 
-    private void measureNeighbour(Plan plan, Servers servers, ClosedLoop load, List<Route> all)
+    private void measureBeside(Plan plan, Servers servers, ClosedLoop single, ClosedLoop neighbor, Case of)
             throws InterruptedException, ExecutionException {
-        try (var single = servers.load(KEYS);
-                var beside = Executors.newSingleThreadExecutor()) {
-            single.use(to("k1", all));
-            measure(plan, servers, single, MANY, ALONE, 1);
-            load.use(to("k0", all));
+        try (var beside = Executors.newSingleThreadExecutor()) {
             var busy = beside.submit(() ->
-                    load.run(Workload.PUT, PUTS.getFirst().concurrency(), Duration.ofSeconds(2), plan.duration()));
-            measure(plan, servers, single, MANY, BESIDE_BUSY, 1);
-            busy.get();
+                    neighbor.run(Workload.PUT, PUTS.getFirst().concurrency(), Duration.ofSeconds(2), plan.duration()));
+            measure(plan, servers, single, MANY, of, 1);
+            say(String.format(
+                    Locale.ROOT,
+                    "During \"%s\", the other keyspace took %d puts a second.",
+                    of.load(),
+                    busy.get().operations() / plan.duration().toSeconds()));
         }
     }
 
