@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>One force covers a bounded number of bytes; the remaining writes wait for the next one. So even a disk that
  * receives more than it can write keeps reporting progress, and is not mistaken for a dead one.
  *
- * <p>With a {@link Host}, it leaves the force to the host's journal, and meanwhile goes on with the next writes.
+ * <p>With a {@link Host}, it leaves the force to the host's journal; see {@link HostedLog}.
  *
  * <p>The queue has no limit of its own. {@link UnfinishedWrites} and the windows of the core bound its length.
  */
@@ -107,10 +107,8 @@ final class LogWriter implements LoopBody {
     private final RaftMetrics metrics;
     private final Loop loop;
 
-    /** Both null if this node forces its own log. */
-    private final @Nullable Host host;
-
-    private final @Nullable JournaledLog journaled;
+    /** Null if this node forces its own log. */
+    private final @Nullable HostedLog hosted;
 
     private volatile boolean watchesSpace = true;
     private long warnAgainAt = Long.MIN_VALUE;
@@ -135,15 +133,16 @@ final class LogWriter implements LoopBody {
         this.self = self;
         this.listener = listener;
         this.metrics = metrics;
-        this.host = environment.host();
-        this.journaled = host == null ? null : JournaledLog.open(environment.disk(), storage);
+        Host host = environment.host();
+        this.hosted =
+                host == null ? null : new HostedLog(host, storage, JournaledLog.open(environment.disk(), storage));
         this.loop = environment.newLoop("raft-log-writer", new FailStop(this, onFailure));
     }
 
     /** Starts the loop, and introduces the node to its host, which runs {@code onHeartbeats} when these change. */
     void start(Runnable onHeartbeats) {
-        if (host != null) {
-            host.admit(new Host.Guest() {
+        if (hosted != null) {
+            hosted.join(new Host.Guest() {
                 @Override
                 public void heartbeatsChanged() {
                     onHeartbeats.run();
@@ -161,13 +160,8 @@ final class LogWriter implements LoopBody {
     /** Stops the loop. The log no longer depends on the host's journal afterwards. */
     void close() {
         loop.close();
-        if (host != null) {
-            try {
-                storage.sync();
-                host.leave(null);
-            } catch (RuntimeException failure) {
-                host.leave(failure);
-            }
+        if (hosted != null) {
+            hosted.leave();
         }
     }
 
@@ -179,9 +173,18 @@ final class LogWriter implements LoopBody {
         }
     }
 
+    /** Any thread may call it, but only the consensus loop with a {@link Job.Write}. */
     void submit(Job job) {
-        queue.add(job);
-        loop.wake();
+        if (hosted != null
+                && job instanceof Job.Write write
+                && hosted.commitDirectly(write, whenDurable(List.of(write), environment.nanoTime()))) {
+            if (hosted.isBehind()) {
+                loop.wake();
+            }
+        } else {
+            queue.add(job);
+            loop.wake();
+        }
     }
 
     /** Reads durable entries for the state machine, one request at a time; see {@link Listener#readToApply}. */
@@ -205,12 +208,14 @@ final class LogWriter implements LoopBody {
     public long run(long now) {
         storage.freeSpace().measure(now);
         var read = readToApply.getAndSet(null);
+        catchUp();
         if (read != null) {
             listener.readToApply(storage.read(read.fromIndex(), read.lastIndex(), read.maxBytes()));
         }
         var done = new ArrayList<Job.Write>();
         long bytes = 0;
         for (Job job = queue.poll(); job != null; job = bytes < maxBytesPerForce ? queue.poll() : null) {
+            catchUp();
             switch (job) {
                 case Job.Write write -> {
                     stage(write.writes());
@@ -227,11 +232,8 @@ final class LogWriter implements LoopBody {
                 }
             }
         }
-        if (!done.isEmpty() && host != null && journaled != null) {
-            host.commit(journaled.takeBatch(), () -> {
-                metrics.forced(environment.nanoTime() - now, done.size());
-                sendWaitingMessages(done);
-            });
+        if (!done.isEmpty() && hosted != null) {
+            hosted.commit(done.size(), whenDurable(done, now));
         } else if (!done.isEmpty()) {
             force(done);
             sendWaitingMessages(done);
@@ -244,12 +246,26 @@ final class LogWriter implements LoopBody {
         return watchesSpace ? now + CHECK_SPACE_EVERY_NANOS : WHEN_WOKEN;
     }
 
+    private void catchUp() {
+        if (hosted != null) {
+            hosted.catchUp();
+        }
+    }
+
     private void stage(List<Effects.Write> writes) {
-        if (journaled == null) {
+        if (hosted == null) {
             storage.write(writes);
         } else {
-            journaled.write(writes);
+            hosted.stage(writes);
         }
+    }
+
+    /** What the host's journal runs when it has forced these writes. */
+    private Runnable whenDurable(List<Job.Write> batch, long begin) {
+        return () -> {
+            metrics.forced(environment.nanoTime() - begin, batch.size());
+            sendWaitingMessages(batch);
+        };
     }
 
     private void force(List<Job.Write> batch) {

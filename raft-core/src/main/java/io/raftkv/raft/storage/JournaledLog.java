@@ -31,7 +31,7 @@ public final class JournaledLog {
     private final Disk disk;
     private final RaftStorage storage;
     private final Replica replica;
-    private long epoch;
+    private volatile long epoch;
     private List<LogEntry> unforced = new ArrayList<>();
 
     private JournaledLog(Disk disk, RaftStorage storage, Replica replica, long epoch) {
@@ -101,7 +101,9 @@ public final class JournaledLog {
     private void beginEpoch() {
         force();
         try {
-            writeEpoch(disk, replica, ++epoch);
+            long next = epoch + 1;
+            writeEpoch(disk, replica, next);
+            epoch = next;
         } catch (IOException e) {
             throw storage.failed("writing", e);
         }
@@ -122,6 +124,20 @@ public final class JournaledLog {
         var batch = new Journal.Batch(replica, epoch, unforced);
         unforced = new ArrayList<>();
         return batch;
+    }
+
+    /**
+     * A batch for entries that go to the journal first, and are {@linkplain #copy copied} to the log later. Any thread may
+     * call it, but only while all earlier writes have been given to the journal.
+     */
+    public Journal.Batch batchOf(List<LogEntry> entries) {
+        return new Journal.Batch(replica, epoch, entries);
+    }
+
+    /** Appends entries that the journal was given in a {@linkplain #batchOf batch of their own}. */
+    public void copy(List<LogEntry> entries) {
+        storage.write(List.of(new Effects.Write.Append(entries)));
+        storage.flushFrom(FLUSH_FROM_BYTES);
     }
 
     /** Appends the entries of these batches that the log has lost; durable on return. Can be repeated. */
