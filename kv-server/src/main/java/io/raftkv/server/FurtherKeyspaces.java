@@ -90,6 +90,7 @@ final class FurtherKeyspaces {
                 this::answersOfOne,
                 config.timers().electionTimeout().multipliedBy(3)));
         forwarder.register(machine.meters().registry());
+        catalog.store().onCatalogChange(forwarder::forgetFormerMachines); // the controller records each removal
         this.routes = new Routes(settings.domain(), whereabouts, local, forwarder, observer);
 
         var environment = new SystemEnvironment(
@@ -138,7 +139,12 @@ final class FurtherKeyspaces {
     }
 
     private RaftNode<?> open(
-            Launch launch, Environment hosted, Environment chores, OrderedStore store, OpenParts parts) {
+            Launch launch,
+            Environment hosted,
+            Environment chores,
+            OrderedStore store,
+            Runnable onWrite,
+            OpenParts parts) {
         var allowance = new Allowance(
                 hosted,
                 chores,
@@ -147,7 +153,7 @@ final class FurtherKeyspaces {
                 answersOfOne(),
                 watches,
                 new CompositeMeterRegistry()); // records nothing; see KeyspaceMeters
-        var replica = new FurtherReplica(machine, whereabouts, launch, store, allowance, parts);
+        var replica = new FurtherReplica(machine, whereabouts, launch, store, allowance, onWrite, parts);
         enrol(replica);
         parts.add(() -> dismiss(replica));
         parts.add(local.serve(replica.openServices(first.directory()), observer));

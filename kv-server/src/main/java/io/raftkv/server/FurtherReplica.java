@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -59,7 +58,7 @@ final class FurtherReplica {
     private static final long MAX_HELD_LOG_BYTES = 256 << 20;
 
     /** How long the size of the store is watched after a write. Longer than a cleared alarm stays cleared. */
-    private static final long QUOTA_WATCH_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final Duration QUOTA_WINDOW = Duration.ofSeconds(5);
 
     private final ThisMachine machine;
     private final ServerConfig config;
@@ -72,17 +71,21 @@ final class FurtherReplica {
     private final Duration requestTimeout;
     private final KeyspaceReplica replica;
     private final RateLimit rateLimit;
+    private final AfterWrites quotaWatch;
 
-    private long lastApplied = -1;
-    private long watchQuotaUntil;
-
-    /** Starts the node and its upkeep, without limits until {@link #follow}. Adds everything that must be closed to {@code parts}. */
+    /**
+     * Starts the node and its upkeep, without limits until {@link #follow}. Adds everything that must be closed to
+     * {@code parts}.
+     *
+     * @param onWrite is called after each write to the store
+     */
     FurtherReplica(
             ThisMachine machine,
             Whereabouts whereabouts,
             Launch launch,
             OrderedStore data,
             Allowance allowance,
+            Runnable onWrite,
             OpenParts parts) {
         this.machine = machine;
         this.config = machine.config();
@@ -100,7 +103,12 @@ final class FurtherReplica {
         this.replica = KeyspaceReplica.open(config, clusterId, 0, node, store, allowance, parts);
         this.rateLimit = parts.add(
                 new RateLimit(allowance.environment(), machine.meters().registry(), name));
-        watchQuota();
+        var watch = new QuotaWatch(store, replica.quota(), replica.alarms(), self, name);
+        this.quotaWatch = parts.add(new AfterWrites(allowance.chores(), "quota", watch, QUOTA_WINDOW, null));
+        store.onWrite(() -> {
+            quotaWatch.written();
+            onWrite.run();
+        });
         parts.add(machine.discovery().offerHashes(clusterId, self, replica.requests()::hashOnceApplied));
         replica.checkForCorruption(config, new PeerHashSurvey(clusterId, this::otherMachines, machine.peers()), parts);
     }
@@ -149,25 +157,13 @@ final class FurtherReplica {
                 : config.upkeep().quotaBytes();
         if (isCurrent && Math.max(0, quotaBytes) != replica.quota().bytes()) {
             replica.quota().resize(quotaBytes);
+            quotaWatch.written(); // the store may be larger than the new quota
         }
     }
 
     /** Each active keyspace sends its own heartbeats, so they are as rare as the flags permit. */
     private Duration heartbeatInterval() {
         return config.timers().electionTimeout().dividedBy(5);
-    }
-
-    /** An idle store does not grow, so it is not measured. */
-    private void watchQuota() {
-        var watch = new QuotaWatch(replica.store(), replica.quota(), replica.alarms(), self, name);
-        parts.run(replica.allowance().chores(), "quota", now -> {
-            long applied = replica.store().state().appliedIndex();
-            if (applied != lastApplied) {
-                lastApplied = applied;
-                watchQuotaUntil = now + QUOTA_WATCH_NANOS;
-            }
-            return now < watchQuotaUntil ? watch.run(now) : now + TimeUnit.SECONDS.toNanos(1);
-        });
     }
 
     private Collection<Url> otherMachines() {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +41,12 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedReplicas.class);
 
+    /** Covers the regular flush after a write, and the merging of files that it may begin. */
+    private static final Duration FREE_SPACE_WINDOW = Duration.ofSeconds(90);
+
+    /** A full disk refuses writes, so they cannot be the only occasion to check it. */
+    private static final Duration FREE_SPACE_AT_REST = Duration.ofSeconds(10);
+
     /** Starts the parts of a replica. */
     @FunctionalInterface
     interface Opener {
@@ -48,12 +55,20 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
          *
          * @param hosted the environment for the node
          * @param chores the environment for regular checks
+         * @param onWrite must be called after each write to the store
          */
-        RaftNode<?> open(Launch launch, Environment hosted, Environment chores, OrderedStore store, OpenParts parts);
+        RaftNode<?> open(
+                Launch launch,
+                Environment hosted,
+                Environment chores,
+                OrderedStore store,
+                Runnable onWrite,
+                OpenParts parts);
     }
 
     /** What the replicas share, and the parts that {@link #close} closes after them. */
-    private record Shared(RaftHost host, SharedRocks rocks, SharedChores chores, OpenParts parts) {}
+    private record Shared(
+            RaftHost host, SharedRocks rocks, SharedChores chores, AfterWrites freeSpace, OpenParts parts) {}
 
     private final ThisMachine machine;
     private final Environment environment;
@@ -108,11 +123,12 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
         var unused = host.failure().whenComplete((none, cause) -> fail(cause));
         var chores = parts.add(new SharedChores(environment));
-        parts.run(environment, "free-space", new FreeSpaceWatch(rocks::followFreeSpace, nodes.values()));
+        var watch = new FreeSpaceWatch(rocks::followFreeSpace, nodes.values());
+        var freeSpace = parts.add(new AfterWrites(chores, "free-space", watch, FREE_SPACE_WINDOW, FREE_SPACE_AT_REST));
         KeyspaceReplica.flushRegularly(rocks::flushIfThereIsRoom, parts);
         new DiskUse(machine.config().dataDir())
                 .registerKeyspaces(machine.meters().registry());
-        return new Shared(host, rocks, chores, parts);
+        return new Shared(host, rocks, chores, freeSpace, parts);
     }
 
     private void fail(Throwable failed) {
@@ -155,7 +171,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         try {
             var hosted = launch.environment(storage.host().environmentOf(replica));
             var store = parts.add(storage.rocks().store(replica.server()));
-            var node = opener.open(launch, hosted, storage.chores(), store, parts);
+            var node = opener.open(launch, hosted, storage.chores(), store, storage.freeSpace()::written, parts);
             var unused = node.failure().whenComplete((none, cause) -> {
                 if (isOfTheDisk(RaftNode.causeOf(cause))) {
                     fail(cause);
@@ -189,6 +205,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     @Override
     public void delete(Replica replica) {
         if (shared != null) {
+            shared.freeSpace().written();
             shared.rocks().delete(replica.server());
             shared.host().delete(replica);
         }

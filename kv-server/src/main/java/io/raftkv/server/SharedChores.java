@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An environment whose loops all take their turns on one loop, at common times. It is for the regular checks of many
- * keyspaces, which are quick and usually find nothing: the machine wakes twice a second for all of them together. A
- * turn may come a quarter of a second early or late.
+ * keyspaces, which are quick and usually find nothing: the machine wakes at most twice a second for all of them
+ * together, even if each has leases to count. A turn may come a quarter of a second early or late.
  */
 final class SharedChores implements Environment, AutoCloseable {
 

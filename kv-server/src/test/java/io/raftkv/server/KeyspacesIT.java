@@ -64,6 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three servers in this JVM with the keyspaces {@code events}, which one of them must forward, and {@code small}. The
+ * machines use TLS between them, with the certificate of the user root, whose rights a forwarded call must not get. The
  * tests tell one story, because a cluster for each would take too long.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -73,8 +74,10 @@ class KeyspacesIT {
     private static final RangeRequest KEY =
             RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
 
-    private final List<Place> places =
-            Stream.of("n1", "n2", "n3").map(TestServers::place).toList();
+    private final List<Place> places = Stream.of("n1", "n2", "n3")
+            .map(TestServers::place)
+            .map(TestServers::secured)
+            .toList();
 
     /** For each place, the port of {@code events}, which uses TLS. */
     private final List<Integer> ownPorts = FreePorts.pick(3);
@@ -143,7 +146,8 @@ class KeyspacesIT {
     @Order(3)
     void machineWithoutAReplicaForwardsWatchesJsonAndHealth() throws Exception {
         var without = withoutEvents();
-        var client = client("events", List.of(without));
+        var client = KvClient.withSession(config("events", List.of(without)));
+        clients.add(client);
         try (var watcher = client.watch(Watch.of("large"))) {
             // More than the windows of the connections hold.
             var value = "x".repeat(1 << 20);
@@ -312,6 +316,27 @@ class KeyspacesIT {
         }
     }
 
+    @Test
+    @Order(12)
+    void connectionToARemovedMachineIsClosed() {
+        first = new KvClient(config("default", places).credentials("root", "secret"));
+        clients.add(first);
+        var without = withoutEvents();
+        var removed = first.memberList().members().stream()
+                .filter(member -> !member.name().equals(without.name()))
+                .findFirst()
+                .orElseThrow();
+        String connections = "raftkv_keyspaces_forwarding_connections";
+        assertThat(Scrape.of(without).sum(connections)).isEqualTo(2);
+
+        await().ignoreExceptionsInstanceOf(KvException.class).until(() -> {
+            if (first.memberList().members().size() == 3) {
+                first.memberRemove(removed.id());
+            }
+            return Scrape.of(without).sum(connections) == 1;
+        });
+    }
+
     private void startServers() {
         var starts = places.stream()
                 .map(place -> CompletableFuture.supplyAsync(
@@ -336,6 +361,10 @@ class KeyspacesIT {
                 "--key-file=" + directory.resolve("key"),
                 "--trusted-ca-file=" + directory.resolve("cert"),
                 "--client-cert-auth",
+                "--peer-cert-file=" + directory.resolve("cert"),
+                "--peer-key-file=" + directory.resolve("key"),
+                "--peer-trusted-ca-file=" + directory.resolve("cert"),
+                "--peer-client-cert-auth",
                 "--max-open-streams=8",
                 "--bcrypt-cost=4",
                 "--auth-token=jwt,sign-method=HS256,priv-key=" + directory.resolve("secret"),

@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.server.catalog.Keyspace;
@@ -87,10 +88,13 @@ public final class Forwarder implements AutoCloseable {
         this.newLimits = name -> new Limits(local.limitFor("the keyspace " + name), answers.get());
     }
 
-    /** Registers the counter of forwarded calls. */
+    /** Registers the meters of forwarded calls and their connections. */
     public void register(MeterRegistry registry) {
         FunctionCounter.builder("raftkv.keyspaces.forwarded", forwarded, LongAdder::sum)
                 .description("Calls of clients that this machine has passed on to one with a replica of their keyspace")
+                .register(registry);
+        Gauge.builder("raftkv.keyspaces.forwarding.connections", links::size)
+                .description("Connections for forwarded calls, including those that are being opened")
                 .register(registry);
     }
 
@@ -186,6 +190,9 @@ public final class Forwarder implements AutoCloseable {
 
     /** The connection to a machine; null if there is none yet, in which case one is being opened. */
     private @Nullable ManagedChannel connected(Url url) {
+        if (!links.containsKey(url)) {
+            forgetFormerMachines(); // this may be the new URL of a known machine
+        }
         var link = links.computeIfAbsent(
                 url,
                 absent -> new Link(
@@ -201,6 +208,19 @@ public final class Forwarder implements AutoCloseable {
             link.channel().resetConnectBackoff();
         }
         return state == ConnectivityState.READY ? link.channel() : null;
+    }
+
+    /** Closes the connections to URLs that no machine has any more, once their calls have ended. Does not block. */
+    public void forgetFormerMachines() {
+        if (links.isEmpty()) {
+            return;
+        }
+        var current = whereabouts.peerUrls();
+        links.forEach((url, link) -> {
+            if (!current.contains(url) && links.remove(url, link)) {
+                link.channel().shutdown();
+            }
+        });
     }
 
     /** Closes the connections. */

@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.Set;
@@ -41,6 +42,10 @@ public final class LeaderRequired implements AutoCloseable {
     private final Loop loop;
     private final long startEnd;
     private volatile boolean isStarting = true;
+
+    /** Without streams there is nothing to check. */
+    private volatile boolean isAsleep;
+
     private long lastSeen;
 
     /**
@@ -100,6 +105,9 @@ public final class LeaderRequired implements AutoCloseable {
             return listener;
         }
         streams.add(call);
+        if (isAsleep) {
+            loop.wake();
+        }
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onComplete() {
@@ -128,7 +136,7 @@ public final class LeaderRequired implements AutoCloseable {
                 call.refuse(NO_LEADER);
             }
         }
-        if (isThere) {
+        if (isThere || isAsleep) { // a stream that has ended the sleep was admitted with a leader
             lastSeen = now;
         } else if (now - lastSeen >= patienceNanos) {
             streams.removeIf(stream -> {
@@ -136,6 +144,11 @@ public final class LeaderRequired implements AutoCloseable {
                 return true;
             });
         }
+        isAsleep = true; // before the streams are read, so that a new one is either seen here or wakes the loop
+        if (streams.isEmpty()) {
+            return LoopBody.WHEN_WOKEN;
+        }
+        isAsleep = false;
         return now + patienceNanos / 3;
     }
 

@@ -105,6 +105,13 @@ public final class Whereabouts {
                 .toList();
     }
 
+    /** The peer URLs of all machines. */
+    Set<Url> peerUrls() {
+        return node.status().configuration().members().stream()
+                .flatMap(machine -> peerUrlsOf(machine).stream())
+                .collect(Collectors.toSet());
+    }
+
     /** Whether a canonical host is in a client URL of a machine, as of the last {@link #learnHosts}. */
     public boolean isMachine(String host) {
         return ownHosts.contains(host) || machineHosts.contains(host);

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this machine's replicas agree with the catalog, and reports the machine's room. It looks at the status of its
- * replicas once a second, which wakes none of them, and more often right after a change that concerns them.
+ * Makes this machine's replicas agree with the catalog, and reports the machine's room. A change of the catalog
+ * wakes it. A node tells nobody when it is elected or a learner has caught up, so it also looks at the status of its
+ * replicas, which wakes none of them: every five seconds while they are all settled, and otherwise at least every second.
  *
  * <p>After a crash, the catalog is that of the last flush until the first keyspace has a leader again. It is then good
  * enough to start replicas, and to delete those that it knows were removed, but not to create any.
@@ -31,6 +32,7 @@ final class CatalogFollower implements LoopBody {
     private static final Logger LOG = LoggerFactory.getLogger(CatalogFollower.class);
 
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long SETTLED_LOOK_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long QUICK_LOOK_NANOS = Duration.ofMillis(10).toNanos();
     private static final long MEASURE_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -83,6 +85,8 @@ final class CatalogFollower implements LoopBody {
         boolean isCurrent = hasCaughtUp; // must be read before the catalog
         Catalog catalog = first.store().catalog();
         if (!catalog.equals(seen)) {
+            mustPersist |=
+                    replicas.keySet().stream().anyMatch(group -> quotaOf(group, catalog) != quotaOf(group, seen));
             seen = catalog;
             changedAt = now;
             sweepAt = now;
@@ -97,7 +101,8 @@ final class CatalogFollower implements LoopBody {
         if (attempts.mayBegin(now)) {
             introduce(isCurrent, now);
         }
-        long next = Math.min(now + LOOK_NANOS, attempts.deadline(now));
+        long next = Math.min(
+                now + Math.clamp((now - changedAt) / 2, LOOK_NANOS, SETTLED_LOOK_NANOS), attempts.deadline(now));
         for (Keyspace keyspace : catalog.keyspaces()) {
             Assignment assignment = keyspace.replicaOn(self);
             if (assignment != null) {
@@ -105,12 +110,18 @@ final class CatalogFollower implements LoopBody {
             }
         }
         if (mustPersist && now >= persistAt) {
-            // So that this machine knows its replicas after a crash, even if the first keyspace has no majority then.
+            // So that this machine knows its replicas and their quotas after a crash, even if the first keyspace has no
+            // majority then.
             first.node().persist();
             mustPersist = false;
             persistAt = now + LOOK_NANOS;
         }
-        return next;
+        return mustPersist ? Math.min(next, persistAt) : next;
+    }
+
+    private static long quotaOf(long group, Catalog catalog) {
+        Keyspace keyspace = catalog.keyspace(group);
+        return keyspace == null ? 0 : keyspace.quotaBytes();
     }
 
     private void stopRemoved(long now) {
@@ -194,9 +205,13 @@ final class CatalogFollower implements LoopBody {
         local.provide(keyspace, assignment, isCurrent, now);
         mustPersist |= local.isRunning() && !wasRunning;
         long next = local.act(seen, keyspace, assignment, now);
-        // A node tells nobody when it is elected or a learner has caught up. The longer that takes, the less often it
-        // is asked.
+        if (!local.knowsLeader()) {
+            next = Math.min(next, now + LOOK_NANOS);
+        }
+        // The longer the news take, the less often the node is asked.
         boolean expectsNews = keyspace.term() == 0 || keyspace.preferred() != 0 || keyspace.isMoving();
-        return expectsNews ? Math.min(next, now + QUICK_LOOK_NANOS + (now - changedAt) / 4) : next;
+        return expectsNews
+                ? Math.min(next, now + Math.min(QUICK_LOOK_NANOS + (now - changedAt) / 4, LOOK_NANOS))
+                : next;
     }
 }

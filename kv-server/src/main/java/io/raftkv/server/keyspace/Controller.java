@@ -34,6 +34,9 @@ final class Controller implements LoopBody {
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SILENT_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /** How often the other machines check whether they lead: in time to notice a machine that is silent since then. */
+    private static final long STANDBY_NANOS = SILENT_NANOS - LOOK_NANOS;
+
     /** How long the first keyspace that is added waits for all machines to report. */
     private static final long REPORTS_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -77,7 +80,9 @@ final class Controller implements LoopBody {
         RaftStatus status = first.node().status();
         if (catalog.keyspaces().isEmpty() || status.role() != RoleName.LEADER) {
             seen = Catalog.EMPTY;
-            return catalog.keyspaces().isEmpty() ? WHEN_WOKEN : now + LOOK_NANOS;
+            return catalog.keyspaces().isEmpty()
+                    ? WHEN_WOKEN
+                    : now + (status.leader() == 0 ? LOOK_NANOS : STANDBY_NANOS);
         }
         observe(catalog, now);
         try {

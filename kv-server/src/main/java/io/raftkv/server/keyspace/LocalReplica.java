@@ -64,6 +64,10 @@ final class LocalReplica {
         return node != null;
     }
 
+    boolean knowsLeader() {
+        return node != null && node.status().leader() != 0;
+    }
+
     /** Whether its successor on this machine would probably fail in the same way. */
     boolean hasFailed() {
         return !trouble.isEmpty() && !trouble.equals(MISSING);

@@ -89,7 +89,7 @@ final class Planner {
             layout.best(layout.apartFrom(chosen)).ifPresent(chosen::add);
         }
         if (2 * chosen.size() <= keyspace.wantedReplicas()) {
-            explain(
+            explainLackOfMachines(
                     keyspace,
                     "cannot start: it needs " + (keyspace.wantedReplicas() / 2 + 1)
                             + " running machines in different failure domains, and has " + chosen.size());
@@ -190,7 +190,7 @@ final class Planner {
         if (target == null && old != null && old.isLost()) {
             giveUp(keyspace, old, reason);
         } else if (target == null) {
-            explain(keyspace, "should " + what + ", because " + reason + ", but " + NO_PLACE);
+            explainLackOfMachines(keyspace, "should " + what + ", because " + reason + ", but " + NO_PLACE);
         } else if (layout.copies() >= maxCopies) {
             explain(keyspace, "will " + what + " after the moves of other keyspaces, because " + reason);
         } else {
@@ -293,6 +293,20 @@ final class Planner {
     private void take(CatalogChange change) {
         steps.add(change);
         layout = layout.after(change);
+    }
+
+    /** Machines report only after the first keyspace is added. Until then, nobody knows whether there are enough. */
+    private void explainLackOfMachines(Keyspace keyspace, String obstacle) {
+        var awaited = layout.members().stream()
+                .filter(machine -> machine.isUp() && !machine.hasReported())
+                .map(machine -> layout.nameOf(machine.id()))
+                .toList();
+        String whose = awaited.size() == 1 ? "its" : "their";
+        explain(
+                keyspace,
+                awaited.isEmpty()
+                        ? obstacle
+                        : "waits for " + String.join(", ", awaited) + " to report " + whose + " free space");
     }
 
     private void explain(Keyspace keyspace, String obstacle) {

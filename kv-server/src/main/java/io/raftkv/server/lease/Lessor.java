@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.mvcc.Lease;
 import io.raftkv.server.mvcc.LeaseListener;
@@ -39,6 +40,9 @@ public final class Lessor implements LeaseListener, AutoCloseable {
      */
     private static final long MAX_STEP_NANOS = 3 * TICK_NANOS;
 
+    /** After this long without a lease, the loop sleeps until there is one. */
+    private static final long SLEEP_AFTER_NANOS = Duration.ofSeconds(10).toNanos();
+
     private static final long NANOS_PER_SECOND = Duration.ofSeconds(1).toNanos();
 
     /** The interval at which the leader records the remaining time of leases that are renewed rarely. */
@@ -66,6 +70,9 @@ public final class Lessor implements LeaseListener, AutoCloseable {
     private final NavigableSet<Counted> byEnd = new TreeSet<>(Counted.FIRST_TO_END);
     private long checkpointAt = CHECKPOINT_NANOS;
 
+    private long sleepAt;
+    private volatile boolean isAsleep;
+
     /** Whether a proposal to end leases is still in progress. */
     private volatile boolean isProposing;
 
@@ -84,6 +91,7 @@ public final class Lessor implements LeaseListener, AutoCloseable {
         this.status = status;
         this.propose = propose;
         this.clock = new LeaseClock(environment.nanoTime(), MAX_STEP_NANOS, 2 * electionTimeout.toNanos());
+        this.sleepAt = environment.nanoTime() + SLEEP_AFTER_NANOS;
         this.loop = environment.newLoop("lessor", this::run);
         loop.start();
     }
@@ -105,21 +113,28 @@ public final class Lessor implements LeaseListener, AutoCloseable {
 
     @Override
     public void recorded(Lease lease) {
-        news.add(() -> count(lease));
+        tell(() -> count(lease));
     }
 
     @Override
     public void ended(long id) {
-        news.add(() -> forget(id));
+        tell(() -> forget(id));
     }
 
     @Override
     public void replaced(List<Lease> all) {
-        news.add(() -> {
+        tell(() -> {
             leases.clear();
             byEnd.clear();
             all.forEach(this::count);
         });
+    }
+
+    private void tell(Runnable change) {
+        news.add(change);
+        if (isAsleep) {
+            loop.wake();
+        }
     }
 
     @Override
@@ -170,7 +185,11 @@ public final class Lessor implements LeaseListener, AutoCloseable {
                 checkpoint();
             }
         }
-        return now + TICK_NANOS;
+        if (!leases.isEmpty()) {
+            sleepAt = now + SLEEP_AFTER_NANOS;
+        }
+        isAsleep = now >= sleepAt; // must be written before the queue is read
+        return isAsleep && news.isEmpty() ? LoopBody.WHEN_WOKEN : now + TICK_NANOS;
     }
 
     /**

@@ -80,6 +80,7 @@ public final class MvccStore {
     private volatile AuthState auth;
 
     private volatile Runnable listener = () -> {};
+    private volatile Runnable writeListener = () -> {};
     private volatile Runnable retirementListener = () -> {};
     private volatile LongFunction<ResponseHeader> headers =
             revision -> ResponseHeader.newBuilder().setRevision(revision).build();
@@ -181,6 +182,7 @@ public final class MvccStore {
         }
         announceRetirement();
         listener.run();
+        writeListener.run();
     }
 
     /** Starts a batch of writes. Close it before starting the next one. Called only by the applier. */
@@ -204,6 +206,11 @@ public final class MvccStore {
      */
     public void onChange(Runnable listener) {
         this.listener = listener;
+    }
+
+    /** Like {@link #onChange}, which the watches use, for the checks of the store's size. It must not block. */
+    public void onWrite(Runnable listener) {
+        writeListener = listener;
     }
 
     /** Sets the listener that the applier calls when {@link #retiredMembers()} may have changed. */
@@ -518,5 +525,6 @@ public final class MvccStore {
         settled = next;
         compaction.compactTo(next.compactedRevision());
         listener.run();
+        writeListener.run();
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,6 +14,7 @@ import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
+import io.raftkv.server.FakeCall;
 import io.raftkv.server.ManualEnvironment;
 import java.time.Duration;
 import java.util.List;
@@ -29,23 +29,17 @@ class RateLimitTest {
     private final RateLimit limit = new RateLimit(environment, registry, "a");
 
     /** A call of a service that always asks for {@link #WINDOW} requests ahead. */
-    private final class Call<Q, A> extends ServerCall<Q, A> {
-        final MethodDescriptor<Q, A> method;
+    private final class Call<Q, A> extends FakeCall<Q, A> {
         final Listener<Q> listener;
         boolean isServed;
-        boolean isCancelled;
-        int asked;
         int read;
-        Status status;
 
-        @SuppressWarnings("unchecked")
         Call(MethodDescriptor<Q, A> method) {
-            this.method = method;
+            super(method);
             var service = ServerServiceDefinition.builder(method.getServiceName())
                     .addMethod(method, (call, headers) -> serve(call))
                     .build();
-            var limited = limit.on(() -> service).bindService().getMethod(method.getFullMethodName());
-            listener = ((ServerCallHandler<Q, A>) limited.getServerCallHandler()).startCall(this, new Metadata());
+            listener = start(limit.on(() -> service), new Metadata());
         }
 
         private Listener<Q> serve(ServerCall<Q, A> call) {
@@ -66,32 +60,6 @@ class RateLimitTest {
                 asked--;
                 listener.onMessage(request);
             }
-        }
-
-        @Override
-        public void request(int count) {
-            asked += count;
-        }
-
-        @Override
-        public void sendHeaders(Metadata headers) {}
-
-        @Override
-        public void sendMessage(A message) {}
-
-        @Override
-        public void close(Status result, Metadata trailers) {
-            status = result;
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return isCancelled;
-        }
-
-        @Override
-        public MethodDescriptor<Q, A> getMethodDescriptor() {
-            return method;
         }
     }
 

@@ -76,17 +76,32 @@ class ControlPlaneTest {
     }
 
     @Test
-    void idleMachineLooksOnceASecondWithEachLoopHoweverManyKeyspacesItHas() {
+    void onlyTheControllerOfAnIdleClusterLooksEverySecondHoweverManyKeyspacesItHas() {
         var machines = new Machines(1, 3);
         List.of("a", "b", "c", "d").forEach(name -> machines.add(name, 3));
-        machines.runFor(5);
+        machines.runFor(15);
         long entries = machines.cluster.node(1).status().lastLogIndex();
         machines.turns = 0;
 
-        machines.runFor(10);
+        machines.runFor(20);
 
-        assertThat(machines.turns).isLessThanOrEqualTo(3 * 2 * 10);
+        assertThat(machines.turns).isLessThanOrEqualTo(20 + 2 * 20 / 4 + 3 * 20 / 5);
         assertThat(machines.cluster.node(1).status().lastLogIndex()).isEqualTo(entries);
+    }
+
+    @Test
+    void idleClusterNoticesWithinSecondsThatTheMachineOfItsControllerHasDied() {
+        var machines = new Machines(1, 3);
+        var names = List.of("a", "b", "c");
+        names.forEach(name -> machines.add(name, 3));
+        machines.runFor(15);
+        long dead = machines.cluster.leaders().getFirst();
+
+        machines.cluster.crash(dead);
+        machines.runFor(9); // an election, the time of silence, and a look
+
+        assertThat(machines.catalog().machine(dead).isUp()).isFalse();
+        assertThat(names).noneMatch(name -> machines.leaderOf(name) == dead);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.raftkv.server.catalog.Machine.Health;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.CatalogChange.Report.Event;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -116,6 +117,22 @@ class PlannerTest {
 
         assertThat(cluster.plan().steps()).isEmpty();
         assertThat(cluster.notes()).containsExactly("a: has no majority; bring its machines back, or remove it");
+    }
+
+    @Test
+    void machinesThatHaveNotReportedYetAreNotCalledMissing() {
+        var cluster = new Cluster();
+        cluster.names.putAll(Map.of(1L, "n1", 2L, "n2", 3L, "n3"));
+        cluster.apply(Changes.add("a", 3, 0));
+        assertThat(cluster.notes()).containsExactly("a: waits for n1, n2, n3 to report their free space");
+
+        cluster.apply(Changes.describe(1, "", 1));
+        cluster.apply(Changes.describe(2, "", 1));
+        cluster.settle();
+        assertThat(cluster.notes()).containsExactly("a: waits for n3 to report its free space");
+
+        cluster.apply(Changes.judge(3, Health.SILENT));
+        assertThat(cluster.notes()).singleElement().asString().contains("no other machine can take it");
     }
 
     @Test
