@@ -4,6 +4,7 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestResult;
 import java.io.PrintWriter;
@@ -30,14 +31,15 @@ record Outcome(TestResult result) {
     /** One line with the result and the real time that the run took. */
     void printSummary(PrintWriter out, double seconds) {
         out.printf(
-                "seed %d: %s; %d ok, %d fail, %d info, %d steps of faults, %.1f s%n",
+                "seed %d: %s; %d ok, %d fail, %d info, %d steps of faults, %.1f s%s%n",
                 result.spec().seed(),
                 word(),
                 result.count(EventType.OK),
                 result.count(EventType.FAIL),
                 result.count(EventType.INFO),
                 Examination.faultsIn(result.history()),
-                seconds);
+                seconds,
+                KeyspaceTally.of(result).map(tally -> "; " + tally).orElse(""));
     }
 
     /** The findings that are not good, and the faults. If the run ended early, only the faults before its end. */

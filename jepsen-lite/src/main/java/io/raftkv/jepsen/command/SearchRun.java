@@ -29,6 +29,9 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
+    /** Some of the planted mistakes need about so many runs. */
+    private static final int FEW_RUNS = 100;
+
     /**
      * Searches in the simulation on all processors, and returns the exit code.
      *
@@ -126,6 +129,10 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
             out.printf("no violation in %.1f s: %s%n", seconds, runs(all));
             if (all.good() == 0) {
                 search.lastUnknown().ifPresent(this::explainUnknown);
+            } else if (all.good() < FEW_RUNS) {
+                out.println("little was tested: only " + runs(all.good(), "")
+                        + " had a verdict, and some mistakes take " + FEW_RUNS
+                        + " or more to show; search for longer with --within, or on a less busy machine");
             }
             report.warnOfOlderFiles();
             return all.good() > 0 ? JepsenLite.GOOD : JepsenLite.UNKNOWN;

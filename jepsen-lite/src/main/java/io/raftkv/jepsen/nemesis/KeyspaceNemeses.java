@@ -37,8 +37,9 @@ final class KeyspaceNemeses {
     private KeyspaceNemeses() {}
 
     private static Episode move(RandomGenerator random, Victims victims) {
-        boolean hasRoom = victims.nodes() > 3;
-        String keyspace = hasRoom && random.nextInt(4) > 0 ? replicated(random) : KeyspacesWorkload.SINGLE;
+        String wanted = replicated(random);
+        boolean hasRoom = victims.nodes() > KeyspacesWorkload.replicasOf(wanted, victims.nodes());
+        String keyspace = hasRoom && random.nextInt(4) > 0 ? wanted : KeyspacesWorkload.SINGLE;
         return Episode.of(new Fault.MoveReplica(keyspace, victims.one()));
     }
 

@@ -126,6 +126,14 @@ public record Schedule(List<Step> steps) {
                 .toList());
     }
 
+    /** Whether the step of the same nemesis that follows one of these steps is due at this time. */
+    public boolean isOver(Step step, Duration time) {
+        return steps.stream()
+                .skip(steps.indexOf(step) + 1L)
+                .anyMatch(later ->
+                        later.nemesis().equals(step.nemesis()) && later.at().compareTo(time) <= 0);
+    }
+
     /** The same without the steps after this time. */
     public Schedule until(Duration end) {
         return new Schedule(

@@ -130,9 +130,9 @@ public record Draw(@Nullable String workload, @Nullable String nemesis) {
                 KeyspacesWorkload.NAME,
                 nemesis == null ? drawnNemesis : nemesis,
                 anyOf(random, MACHINES),
-                random.nextInt(1, 9),
+                random.nextInt(3, 9), // a fault of clients may choose any of the first three
                 4 << random.nextInt(5),
-                Duration.ofSeconds(random.nextLong(10, 25)),
+                Duration.ofSeconds(random.nextLong(10, 25)).plus(TestSpec.SETUP_OF_KEYSPACES),
                 seed,
                 Conditions.DRAWN);
     }

@@ -47,6 +47,12 @@ public record TestSpec(
     /** Drawn faults follow each other up to this many times faster than usual. */
     private static final int FASTEST = 5;
 
+    /** The time for adding the keyspaces. Without it, fast faults may keep them from ever serving. */
+    static final Duration SETUP_OF_KEYSPACES = Duration.ofSeconds(3);
+
+    /** One in so many drawn tests of keyspaces adds them during the faults all the same. */
+    private static final int TESTS_PER_DISTURBED_SETUP = 8;
+
     /** Longer than any fault lasts. */
     private static final Duration BEYOND_THE_END = Duration.ofSeconds(20);
 
@@ -155,8 +161,11 @@ public record TestSpec(
 
     private Schedule drawnFaults(Nemesis nemesis, RandomGenerator random) {
         int pace = random.nextInt(1, FASTEST + 1);
+        boolean waitsForSetup = workload.equals(KeyspacesWorkload.NAME)
+                && new SplittableRandom(~seed).nextInt(TESTS_PER_DISTURBED_SETUP) > 0;
         return nemesis.schedule(random, nodes, time.multipliedBy(pace).plus(BEYOND_THE_END))
                 .fasterBy(pace)
+                .laterBy(waitsForSetup ? SETUP_OF_KEYSPACES : Duration.ZERO)
                 .until(time);
     }
 

@@ -45,6 +45,10 @@ public final class HostedStore implements Store {
         return data;
     }
 
+    ReplicatedStore replicated() {
+        return replicated;
+    }
+
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
         return Refusals.told(replicated.range(request));

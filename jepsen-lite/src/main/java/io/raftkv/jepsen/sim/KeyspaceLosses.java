@@ -2,18 +2,20 @@ package io.raftkv.jepsen.sim;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.core.MembershipChange.Step;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
-import io.raftkv.raft.storage.Replica;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Keyspace;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Destroys machines and replicas, but only as many as every keyspace can survive. A machine whose first keyspace is
@@ -23,6 +25,9 @@ final class KeyspaceLosses {
 
     /** A machine never starts with damage in this file. */
     private static final String VITAL_FILE = "identity";
+
+    /** With fewer machines, nothing can be lost any more. */
+    private static final int ENOUGH_MACHINES = 3;
 
     private final KeyspaceServers servers;
 
@@ -37,8 +42,17 @@ final class KeyspaceLosses {
 
     /** Whether a machine's replicas are gone, or may go at any time. */
     boolean isLost(long machine) {
-        var cluster = servers.cluster();
-        return removed.contains(machine) || cluster.identityOf(machine) != machine || cluster.isDamaged(machine);
+        return removed.contains(machine) || isDestroyed(machine);
+    }
+
+    private boolean isDestroyed(long machine) {
+        return servers.cluster().identityOf(machine) != machine
+                || servers.cluster().isDamaged(machine);
+    }
+
+    /** Whether a machine will certainly never run its replicas again. */
+    boolean isGone(long machine) {
+        return isRetired(machine) || servers.cluster().identityOf(machine) != machine;
     }
 
     /** Whether a machine was removed, and no longer runs replicas. */
@@ -59,32 +73,56 @@ final class KeyspaceLosses {
     }
 
     /** See {@link Servers#accept}. */
-    boolean accept(Fault fault) {
-        return switch (fault) {
+    Optional<Fault> accept(Fault fault) {
+        if (fault instanceof Fault.Members(var change)) {
+            return accept(change).map(Fault.Members::new);
+        }
+        boolean isAffordable = switch (fault) {
             case Fault.DiskCorrupt(var target, var path) -> canLose(target.in(servers.cluster()));
             case Fault.LoseMachine(var target) -> dispensable(target).isPresent();
-            case Fault.Members(var change) -> accept(change);
+            case Fault.LoseReplica(var name, var target) ->
+                withDispensableReplica(name, target).isPresent();
             default -> true;
         };
+        return isAffordable ? Optional.of(fault) : Optional.empty();
     }
 
-    /** As in a real cluster, a machine that was removed never returns. */
-    private boolean accept(MembershipChange change) {
-        var leavers = new ArrayList<Long>();
-        for (MembershipChange.Step step : change.steps()) {
-            long id = servers.cluster().identityOf(step.server());
-            if (removed.contains(id)) {
-                return false;
-            }
-            if (step instanceof MembershipChange.Step.Remove) {
-                leavers.add(id);
-            }
+    /**
+     * A change removes only one machine, and another one if the keyspaces cannot do without the one that it names. As in
+     * a real cluster, a machine that was removed never returns.
+     */
+    private Optional<MembershipChange> accept(MembershipChange change) {
+        var steps = new ArrayList<>(change.steps());
+        steps.removeIf(Step.Remove.class::isInstance);
+        List<Long> newcomers = steps.stream().map(this::machineOf).toList();
+        if (!servers.operator().hasBegun() || newcomers.stream().anyMatch(removed::contains)) {
+            return Optional.empty();
         }
-        boolean isAccepted = leavers.isEmpty() ? servers.operator().hasBegun() : canLose(leavers);
-        if (isAccepted) {
-            removed.addAll(leavers);
+        List<Long> named = change.steps().stream()
+                .filter(Step.Remove.class::isInstance)
+                .map(this::machineOf)
+                .toList();
+        if (named.isEmpty()) {
+            return Optional.of(change);
         }
-        return isAccepted;
+        Set<Long> members = servers.members().orElse(Configuration.NONE).members();
+        boolean hasSpare =
+                Stream.concat(members.stream(), newcomers.stream()).distinct().count() > ENOUGH_MACHINES;
+        Optional<Long> leaver = servers.machinesFrom(new Target.Server(named.getFirst())).stream()
+                .map(KeyspaceMachine::id)
+                .filter(id -> hasSpare || named.equals(List.of(id)))
+                .filter(id -> members.contains(id) && !newcomers.contains(id) && canLose(List.of(id)))
+                .findFirst();
+        if (leaver.isEmpty()) {
+            return Optional.empty();
+        }
+        removed.add(leaver.get());
+        steps.add(new Step.Remove(leaver.get()));
+        return Optional.of(new MembershipChange(steps, change.safety()));
+    }
+
+    private long machineOf(Step step) {
+        return servers.cluster().identityOf(step.server());
     }
 
     /** The first machine from a target on that can be lost. */
@@ -97,12 +135,16 @@ final class KeyspaceLosses {
                 .findFirst();
     }
 
-    /** Only one machine at a time, because the controller cannot know of a loss and may place new keyspaces there. */
+    /**
+     * Only one machine at a time, because the controller cannot know of a loss and may place new keyspaces there. A
+     * request to remove a machine may have failed, so that machine can be hit again.
+     */
     private boolean canLose(List<Long> machines) {
         return machines.size() == 1
                 && servers.operator().hasBegun()
                 && servers.members()
-                        .filter(members -> members.members().stream().noneMatch(this::isLost))
+                        .filter(members -> members.members().stream()
+                                .noneMatch(id -> machines.contains(id) ? isDestroyed(id) : isLost(id)))
                         .isPresent()
                 && servers.catalog().keyspaces().stream().allMatch(keyspace -> survives(keyspace, machines.getFirst()));
     }
@@ -143,19 +185,22 @@ final class KeyspaceLosses {
         return Boolean.TRUE::booleanValue;
     }
 
-    /** Does nothing if the keyspace would not survive it. */
+    /** The fault must just have been {@linkplain #accept accepted}. */
     BooleanSupplier loseReplica(String name, Target target) {
+        KeyspaceMachine machine = withDispensableReplica(name, target).orElseThrow();
+        long group = Objects.requireNonNull(servers.catalog().named(name)).group();
+        servers.cluster().kill(machine.id());
+        machine.lose(machine.storedOf(group).orElseThrow());
+        return Boolean.TRUE::booleanValue;
+    }
+
+    /** The first machine from a target on whose replica of a keyspace can be lost. */
+    private Optional<KeyspaceMachine> withDispensableReplica(String name, Target target) {
         Keyspace keyspace = servers.catalog().named(name);
-        if (keyspace != null) {
-            for (KeyspaceMachine machine : servers.machinesFrom(target)) {
-                Replica replica = machine.storedOf(keyspace.group()).orElse(null);
-                if (replica != null && survives(keyspace, machine.id())) {
-                    servers.cluster().kill(machine.id());
-                    machine.lose(replica);
-                    return Boolean.TRUE::booleanValue;
-                }
-            }
-        }
-        return Boolean.FALSE::booleanValue;
+        return servers.machinesFrom(target).stream()
+                .filter(machine -> keyspace != null
+                        && machine.storedOf(keyspace.group()).isPresent()
+                        && survives(keyspace, machine.id()))
+                .findFirst();
     }
 }

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ final class KeyspaceOperator {
 
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
     private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** How often a move is requested, if it is refused. */
+    private static final int MOVE_ATTEMPTS = 25;
 
     /** A request to a machine, and whether it was done. */
     private record Request(LongFunction<CompletableFuture<?>> call, CompletableFuture<Boolean> outcome) {}
@@ -56,6 +60,7 @@ final class KeyspaceOperator {
     private final BooleanSupplier hasBegun;
     private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
     private long askedAt;
+    private boolean insists = true;
 
     KeyspaceOperator(Simulation simulation, KeyspaceServers servers, int nodes) {
         this.simulation = simulation;
@@ -94,11 +99,9 @@ final class KeyspaceOperator {
 
     /** Like the following methods, returns at once. The result says later whether the request was done. */
     BooleanSupplier add(String name) {
-        int replicas =
-                name.equals(KeyspacesWorkload.SINGLE) ? 1 : name.equals(KeyspacesWorkload.WIDE) && nodes >= 5 ? 5 : 3;
         var add = AddKeyspaceRequest.newBuilder()
                 .setName(name)
-                .setReplicas(Math.min(replicas, nodes))
+                .setReplicas(KeyspacesWorkload.replicasOf(name, nodes))
                 .build();
         return request(
                 machine -> adminOf(machine)
@@ -107,7 +110,11 @@ final class KeyspaceOperator {
                                         && refused.kind() == CatalogException.Kind.ALREADY_EXISTS
                                 ? CompletableFuture.completedFuture(KeyspacePlan.getDefaultInstance())
                                 : CompletableFuture.failedFuture(failure)),
-                () -> promised.add(name));
+                isDone -> {
+                    if (isDone) {
+                        promised.add(name);
+                    }
+                });
     }
 
     BooleanSupplier remove(String name) {
@@ -122,20 +129,41 @@ final class KeyspaceOperator {
         });
     }
 
+    /** After a refusal, asks again for the next machine that has no replica of the keyspace. */
     BooleanSupplier move(String name, Target to) {
-        return request(machine -> {
+        var hasBegunToMove = new AtomicBoolean();
+        move(name, to, 0, hasBegunToMove);
+        return hasBegunToMove::get;
+    }
+
+    private void move(String name, Target to, int refusals, AtomicBoolean hasBegunToMove) {
+        LongFunction<CompletableFuture<?>> call = machine -> {
             Keyspace keyspace = servers.catalog().named(name);
-            long free = servers.machinesFrom(to).stream()
+            List<Long> free = servers.machinesFrom(to).stream()
                     .map(KeyspaceMachine::id)
                     .filter(id -> keyspace == null || keyspace.replicaOn(id) == null)
-                    .findFirst()
-                    .orElse(machine);
+                    .toList();
             return adminOf(machine)
                     .move(MoveKeyspaceRequest.newBuilder()
                             .setName(name)
-                            .setTo(Long.toHexString(free))
+                            .setTo(Long.toHexString(free.isEmpty() ? machine : free.get(refusals % free.size())))
                             .build());
+        };
+        var unused = request(call, isDone -> {
+            hasBegunToMove.set(isDone);
+            if (!isDone && refusals + 1 < MOVE_ATTEMPTS) {
+                simulation.schedule(PAUSE_NANOS, () -> {
+                    if (insists) {
+                        move(name, to, refusals + 1, hasBegunToMove);
+                    }
+                });
+            }
         });
+    }
+
+    /** From now on, a refused move is not requested again. */
+    void stopInsisting() {
+        insists = false;
     }
 
     BooleanSupplier drain(Target target, boolean isActive) {
@@ -158,16 +186,12 @@ final class KeyspaceOperator {
     }
 
     private BooleanSupplier request(LongFunction<CompletableFuture<?>> call) {
-        return request(call, () -> {});
+        return request(call, isDone -> {});
     }
 
-    private BooleanSupplier request(LongFunction<CompletableFuture<?>> call, Runnable ifDone) {
+    private BooleanSupplier request(LongFunction<CompletableFuture<?>> call, Consumer<Boolean> whenEnded) {
         var request = new Request(call, new CompletableFuture<>());
-        var unused = request.outcome().thenAccept(isDone -> {
-            if (isDone) {
-                ifDone.run();
-            }
-        });
+        var unused = request.outcome().thenAccept(whenEnded);
         requests.add(request);
         simulation.schedule(0, this::ask);
         return () -> request.outcome().getNow(false);

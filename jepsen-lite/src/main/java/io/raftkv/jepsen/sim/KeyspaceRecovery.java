@@ -12,6 +12,7 @@ import io.raftkv.raft.sim.Target;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Keyspace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -53,27 +54,38 @@ final class KeyspaceRecovery {
     /** Null if all keyspaces recover, and then replace a leader that is cut off while they rest. */
     @Nullable
     Verdict run() {
-        if (await.test(() -> flaw().isEmpty())) {
-            return differentStores()
-                    .or(this::loseLeaderAtRest)
-                    .map(this::violation)
-                    .orElse(null);
+        if (!await.test(() -> flaw().isEmpty())) {
+            Flaw flaw = flaw().orElseThrow();
+            return violation(new Flaw(flaw.kind(), Recovery.LIMIT.toSeconds() + " s after the faults, " + flaw.text()));
         }
-        if (keyspaces().anyMatch(this::wasBornWithoutMajority)) {
-            return new Verdict.Unknown("a keyspace has begun with two replicas, one of them on a lost machine");
-        }
-        Flaw flaw = flaw().orElseThrow();
-        return violation(new Flaw(flaw.kind(), Recovery.LIMIT.toSeconds() + " s after the faults, " + flaw.text()));
+        return differentStores()
+                .or(this::neverAtRest)
+                .or(this::loseLeaderAtRest)
+                .map(this::violation)
+                .or(() -> servers.catalog().keyspaces().stream()
+                        .filter(this::wasBornWithoutMajority)
+                        .findFirst()
+                        .map(keyspace -> new Verdict.Unknown(nameOf(keyspace)
+                                + " has begun with two replicas, and lost one before its first election")))
+                .orElse(null);
     }
 
-    private boolean wasBornWithoutMajority(Keyspace keyspace) {
+    /**
+     * Whether one of only two founders was created, and then lost with its machine before the keyspace had a leader. The
+     * controller cannot know that such a keyspace has no data. It must replace a founder that was never created.
+     */
+    boolean wasBornWithoutMajority(Keyspace keyspace) {
         return keyspace.term() == 0
                 && keyspace.founders().size() == 2
-                && keyspace.founders().values().stream().anyMatch(servers.losses()::isLost);
+                && keyspace.replicas().stream()
+                        .anyMatch(replica -> keyspace.votes(replica)
+                                && replica.stage() != Assignment.Stage.PLANNED
+                                && servers.losses().isGone(replica.machine()));
     }
 
+    /** The keyspaces that must recover. */
     private Stream<Keyspace> keyspaces() {
-        return servers.catalog().keyspaces().stream();
+        return servers.catalog().keyspaces().stream().filter(keyspace -> !wasBornWithoutMajority(keyspace));
     }
 
     private Optional<Flaw> flaw() {
@@ -176,22 +188,37 @@ final class KeyspaceRecovery {
                 .map(keyspace -> new Flaw("different stores", "the stores of " + nameOf(keyspace) + " differ"));
     }
 
-    /** Lets the groups go to rest, and cuts off the machine of a leader. They must go on without it. */
+    /** Waits until all groups rest at the same time, and are still as they should be. */
+    private Optional<Flaw> neverAtRest() {
+        var unused = await.test(() -> restless().isEmpty() && flaw().isEmpty());
+        String text = " got no request for " + Recovery.LIMIT.toSeconds() + " s, and did not rest";
+        return flaw().or(() -> restless().map(keyspace -> new Flaw("no rest", nameOf(keyspace) + text)));
+    }
+
+    private Optional<Keyspace> restless() {
+        Duration longerThanHeartbeats = servers.config().raft().electionTimeout();
+        return keyspaces()
+                .filter(keyspace -> !servers.keyspace(keyspace.group()).hasRestedFor(longerThanHeartbeats))
+                .findFirst();
+    }
+
+    /** Cuts off the machine of a leader, while all groups rest. They must go on without it. */
     private Optional<Flaw> loseLeaderAtRest() {
         Configuration members = servers.members().orElseThrow();
-        simulation.runFor(servers.config().raft().electionTimeout().multipliedBy(2));
         List<Keyspace> able = keyspaces()
                 .filter(keyspace ->
                         keyspace.replicas().stream().filter(keyspace::votes).count() >= 3)
                 .toList();
+        if (able.isEmpty()) {
+            return Optional.empty();
+        }
         var random = simulation.random("recovery of keyspaces");
-        Assignment victim = able.stream()
-                .skip(random.nextInt(Math.max(1, able.size())))
-                .findFirst()
-                .map(keyspace -> keyspace.replica(keyspace.leader()))
+        Keyspace chosen = able.get(random.nextInt(able.size()));
+        Assignment victim = leaderAmong(replicasOf(chosen))
+                .map(leader -> chosen.replica(leader.self()))
                 .orElse(null);
         if (victim == null) {
-            return Optional.empty();
+            return flaw("no leader", nameOf(chosen) + " rests without a leader");
         }
         long machine = victim.machine();
         var injector = new FaultInjector(simulation, servers.cluster());

@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
@@ -17,6 +19,7 @@ import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.keyspace.ControlSettings;
 import io.raftkv.server.keyspace.FirstKeyspace;
+import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +33,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -42,10 +46,12 @@ final class KeyspaceServers implements Servers<Attempt> {
 
     private final Simulation simulation;
     private final SimulatedServers first;
+    private final Build build;
     private final KeyspacesWorkload workload;
     private final ControlSettings settings;
     private final KeyspaceOperator operator;
     private final KeyspaceLosses losses;
+    private final CatalogWatch watch;
     private final SortedMap<Long, KeyspaceMachine> machines = new TreeMap<>();
 
     /** All keyspaces that have ever been in a catalog, by group. */
@@ -65,6 +71,7 @@ final class KeyspaceServers implements Servers<Attempt> {
     KeyspaceServers(Simulation simulation, int nodes, Build build, Trace trace, KeyspacesWorkload workload) {
         var random = simulation.random("settings of keyspaces");
         this.simulation = simulation;
+        this.build = build;
         this.workload = workload;
         this.first = new SimulatedServers(
                 simulation, nodes >= 5 && random.nextBoolean() ? 5 : Math.min(nodes, 3), build, trace);
@@ -72,6 +79,7 @@ final class KeyspaceServers implements Servers<Attempt> {
         this.settings = new ControlSettings(
                 "", Duration.ofMillis(random.nextLong(1_500, 10_000)), Duration.ofMillis(random.nextLong(8_000)));
         this.losses = new KeyspaceLosses(this);
+        this.watch = new CatalogWatch(losses::isLost);
         cluster().ids().forEach(this::boot);
         cluster().afterEachStart(this::boot);
         this.operator = new KeyspaceOperator(simulation, this, nodes);
@@ -102,7 +110,8 @@ final class KeyspaceServers implements Servers<Attempt> {
                 String label = count == 1 ? keyspace.name() : keyspace.name() + "." + count;
                 keyspaces.put(
                         keyspace.group(),
-                        new SimulatedKeyspace(label, keyspace.wantedReplicas(), losses::isLost, this::note));
+                        new SimulatedKeyspace(
+                                label, keyspace.wantedReplicas(), losses::isLost, simulation::now, this::note));
                 groupsByLabel.put(label, keyspace.group());
                 workload.use(keyspace.name(), label);
             }
@@ -112,6 +121,7 @@ final class KeyspaceServers implements Servers<Attempt> {
     private void keepIfNewer(MvccStore store) {
         if (store.state().appliedIndex() > catalogIndex) {
             catalogIndex = store.state().appliedIndex();
+            watch.compare(catalog, store.catalog());
             catalog = store.catalog();
         }
     }
@@ -139,15 +149,16 @@ final class KeyspaceServers implements Servers<Attempt> {
                 .toList();
     }
 
-    /** The same, beginning with the first one of a target. Empty if the target hits none. */
+    /** The same, beginning with the first one of a target, or the next one if it is retired. Empty if it hits none. */
     List<KeyspaceMachine> machinesFrom(Target target) {
-        var all = new ArrayList<>(machines());
         List<Long> hit = target.in(cluster());
-        int place = hit.isEmpty()
-                ? -1
-                : all.stream().map(KeyspaceMachine::id).toList().indexOf(hit.getFirst());
-        Collections.rotate(all, -place);
-        return place < 0 ? List.of() : all;
+        if (hit.isEmpty()) {
+            return List.of();
+        }
+        var all = new ArrayList<>(machines());
+        long earlier = all.stream().filter(each -> each.id() < hit.getFirst()).count();
+        Collections.rotate(all, (int) -earlier);
+        return all;
     }
 
     /** The members of the first keyspace; empty if it has no leader, or they are changing. */
@@ -193,10 +204,8 @@ final class KeyspaceServers implements Servers<Attempt> {
             return first.ask(server, attempt);
         }
         long group = groupsByLabel.getOrDefault(label, 0L);
-        return machinesFrom(new Target.Server(server)).stream()
-                .flatMap(machine -> machine.replicaOf(group).stream())
-                .findFirst()
-                .map(attempt.action())
+        return anyReplicaOf(group, machinesFrom(new Target.Server(server)))
+                .map(replica -> attempt.action().apply(build.frontEnd(replica, replica.data())))
                 .orElseGet(
                         () -> CompletableFuture.failedFuture(new NotDoneException("no replica of " + label + " runs")));
     }
@@ -207,8 +216,19 @@ final class KeyspaceServers implements Servers<Attempt> {
     }
 
     @Override
-    public boolean accept(Fault fault) {
-        return losses.accept(fault);
+    public Optional<Fault> accept(Fault fault) {
+        return TookEffect.wouldMiss(cluster(), fault) ? Optional.empty() : losses.accept(fault);
+    }
+
+    /** Most losses are affordable only between moves, and there are few of each fault in a run. */
+    @Override
+    public boolean postponesFaults() {
+        return true;
+    }
+
+    @Override
+    public Optional<KeyspaceTally> tally() {
+        return Optional.of(watch.tally());
     }
 
     @Override
@@ -220,8 +240,34 @@ final class KeyspaceServers implements Servers<Attempt> {
             case Fault.Drain(var target, var isActive) -> operator.drain(target, isActive);
             case Fault.LoseMachine(var target) -> losses.loseMachine(target);
             case Fault.LoseReplica(var name, var target) -> losses.loseReplica(name, target);
+            case Fault.Compact(long keep) -> compact(keep);
             default -> first.inject(fault);
         };
+    }
+
+    /** Compacts each keyspace through one of its replicas. */
+    private BooleanSupplier compact(long keep) {
+        var answers = new ArrayList<CompletableFuture<?>>();
+        cluster().leaders().forEach(id -> answers.add(compact(first.replicated(id), first.storeOf(id), keep)));
+        for (Keyspace keyspace : catalog.keyspaces()) {
+            anyReplicaOf(keyspace.group(), machines())
+                    .ifPresent(replica -> answers.add(compact(replica.replicated(), replica.data(), keep)));
+        }
+        return () -> answers.stream().anyMatch(answer -> answer.state() == Future.State.SUCCESS);
+    }
+
+    /** Most keyspaces have fewer revisions than a fault wants to keep. */
+    private static CompletableFuture<?> compact(ReplicatedStore replicated, MvccStore store, long keep) {
+        long revision = store.state().revision();
+        return replicated.compact(CompactionRequest.newBuilder()
+                .setRevision(revision - keep % revision)
+                .build());
+    }
+
+    private static Optional<HostedStore> anyReplicaOf(long group, List<KeyspaceMachine> machines) {
+        return machines.stream()
+                .flatMap(machine -> machine.replicaOf(group).stream())
+                .findFirst();
     }
 
     @Override
@@ -233,6 +279,8 @@ final class KeyspaceServers implements Servers<Attempt> {
     @Override
     public void heal() {
         first.heal();
+        operator.stopInsisting();
+        watch.heal();
     }
 
     @Override
@@ -241,7 +289,7 @@ final class KeyspaceServers implements Servers<Attempt> {
         Verdict refusal = recovery.run();
         keyspaces.forEach((group, keyspace) -> {
             Keyspace listed = catalog.keyspace(group);
-            if (listed == null || listed.founders().isEmpty()) {
+            if (listed == null || listed.founders().isEmpty() || recovery.wasBornWithoutMajority(listed)) {
                 workload.giveUp(keyspace.label());
             }
         });

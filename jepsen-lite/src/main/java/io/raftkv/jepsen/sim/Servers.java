@@ -1,12 +1,14 @@
 package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Invocation;
 import io.raftkv.jepsen.workload.KeyVersions;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -34,14 +36,26 @@ interface Servers<A extends Invocation> {
     }
 
     /**
-     * Called before any fault is injected. Returns false if it must be left out, because too much data would be lost.
+     * Called before any fault is injected. Returns that fault, or one that hits another server in its place. Empty if it
+     * cannot happen now.
      */
-    default boolean accept(Fault fault) {
-        return true;
+    default Optional<Fault> accept(Fault fault) {
+        return Optional.of(fault);
+    }
+
+    /** Whether a fault that cannot happen now is tried again later. Otherwise it is left out. */
+    default boolean postponesFaults() {
+        return false;
+    }
+
+    /** What has happened to further keyspaces so far, if these servers have any. */
+    default Optional<KeyspaceTally> tally() {
+        return Optional.empty();
     }
 
     /**
-     * Waits until further groups on these servers have recovered, without a request. Null if they have.
+     * Waits until further groups on these servers have recovered, without a request. Null if they have;
+     * unknown if all have but those that no server could save.
      *
      * @param await is {@link Recovery#await}
      */

@@ -8,6 +8,7 @@ import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.sim.SimulatedGroup;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -26,6 +28,7 @@ final class SimulatedKeyspace {
     private final String label;
     private final int wantedReplicas;
     private final LongPredicate isMachineLost;
+    private final LongSupplier clock;
     private final Consumer<String> trace;
     private final SimulatedGroup group;
 
@@ -42,11 +45,14 @@ final class SimulatedKeyspace {
     private final Set<Long> troubled = new HashSet<>();
 
     private long term;
+    private long lastTurn;
 
-    SimulatedKeyspace(String label, int wantedReplicas, LongPredicate isMachineLost, Consumer<String> trace) {
+    SimulatedKeyspace(
+            String label, int wantedReplicas, LongPredicate isMachineLost, LongSupplier clock, Consumer<String> trace) {
         this.label = label;
         this.wantedReplicas = wantedReplicas;
         this.isMachineLost = isMachineLost;
+        this.clock = clock;
         this.trace = trace;
         this.group = new SimulatedGroup(this::legend, this::observe);
     }
@@ -106,7 +112,13 @@ final class SimulatedKeyspace {
                 .toList();
     }
 
+    /** Whether no loop of any replica has run for this long. A node that does not rest runs for each heartbeat. */
+    boolean hasRestedFor(Duration time) {
+        return clock.getAsLong() - lastTurn >= time.toNanos();
+    }
+
     private void observe(Raft raft) {
+        lastTurn = clock.getAsLong();
         if (dead.contains(raft.self())) {
             return;
         }

@@ -5,6 +5,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestResult.Finding;
@@ -42,6 +43,7 @@ import java.util.function.Supplier;
 public final class SimulatedRun<A extends Invocation> {
 
     private static final int TRACE_CAPACITY = 400;
+    private static final Duration POSTPONEMENT = Duration.ofMillis(100);
 
     private final Simulation simulation;
     private final Servers<A> servers;
@@ -175,7 +177,7 @@ public final class SimulatedRun<A extends Invocation> {
         for (Step step : faults.steps()) {
             simulation.schedule(
                     step.at().toNanos() - simulation.now(),
-                    () -> MomentWatch.await(simulation, cluster(), step.moment(), () -> inject(step)));
+                    () -> MomentWatch.await(simulation, cluster(), step.moment(), () -> attempt(step)));
         }
     }
 
@@ -183,10 +185,21 @@ public final class SimulatedRun<A extends Invocation> {
      * Injects a fault, unless a majority would lose its data, which no cluster survives, or everything was healed while
      * the fault waited for its moment.
      */
-    private void inject(Step step) {
-        if (isRecovering || !AffordableDamage.isAffordable(cluster(), step.fault()) || !servers.accept(step.fault())) {
+    private void attempt(Step step) {
+        if (isRecovering) {
             return;
         }
+        Optional<Fault> accepted = Optional.of(step.fault())
+                .filter(fault -> AffordableDamage.isAffordable(cluster(), fault))
+                .flatMap(servers::accept);
+        if (accepted.isPresent()) {
+            inject(new Step(step.at(), step.moment(), step.nemesis(), step.phase(), accepted.get()));
+        } else if (servers.postponesFaults() && !asked.isOver(step, POSTPONEMENT.plusNanos(simulation.now()))) {
+            simulation.schedule(POSTPONEMENT.toNanos(), () -> attempt(step));
+        }
+    }
+
+    private void inject(Step step) {
         recorder.fault(step);
         answers.disturb();
         BooleanSupplier tookEffect = TookEffect.on(cluster(), step.fault());
@@ -292,9 +305,9 @@ public final class SimulatedRun<A extends Invocation> {
         }
         double seconds = (simulation.now() - healedAt) / 1e9;
         List<Long> members = recovery.members();
-        refusal = servers.settle(recovery::await);
-        if (refusal != null) {
-            return refusal;
+        Verdict ofOtherGroups = servers.settle(recovery::await);
+        if (ofOtherGroups instanceof Verdict.Invalid) {
+            return ofOtherGroups;
         }
         surroundings = Surroundings.USUAL;
         // Damage may be found as late as now, and the server then gets another id.
@@ -312,6 +325,7 @@ public final class SimulatedRun<A extends Invocation> {
             }
         }
         refusal = recovery.service();
+        refusal = refusal != null ? refusal : ofOtherGroups;
         return refusal != null
                 ? refusal
                 : new Verdict.Valid("%.1f s after the last fault was healed all members agreed".formatted(seconds));
@@ -357,6 +371,11 @@ public final class SimulatedRun<A extends Invocation> {
     /** Checks that something was tested. A run in which nothing happened is not good. */
     public Verdict tested() {
         return Examination.happened(history(), asked, this::hasStruck);
+    }
+
+    /** See {@link Servers#tally}. */
+    Optional<KeyspaceTally> tally() {
+        return servers.tally();
     }
 
     /** The number of clients that never began an operation. */

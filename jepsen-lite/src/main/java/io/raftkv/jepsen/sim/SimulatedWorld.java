@@ -110,6 +110,13 @@ public final class SimulatedWorld {
         return recovery instanceof Verdict.Valid ? run.drills().flatMap(drills).orElse(recovery) : recovery;
     }
 
+    private Verdict tested() {
+        Verdict tested = Examination.both(run.tested(), Examination.asPlanned(plan, run.idleClients()));
+        return spec.workload().equals(KeyspacesWorkload.NAME)
+                ? Examination.both(tested, KeyspacesWorkload.served(run.history(), spec.time()))
+                : tested;
+    }
+
     private TestResult run() {
         List<Finding> findings = SimulatedRun.findings(found -> {
             run.schedule(plan.schedule());
@@ -129,8 +136,8 @@ public final class SimulatedWorld {
                 found.set(place, new Finding("recovery", drilled(recovery, Drills::runLast)));
             }
         });
-        findings.add(
-                new Finding("test", Examination.both(run.tested(), Examination.asPlanned(plan, run.idleClients()))));
+        findings.add(new Finding("test", tested()));
+        run.tally().ifPresent(tally -> findings.add(tally.finding()));
         findings.add(run.checked());
         return new TestResult(spec, plan.schedule(), run.history(), findings);
     }

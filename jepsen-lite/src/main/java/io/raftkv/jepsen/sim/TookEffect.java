@@ -33,6 +33,16 @@ final class TookEffect {
         };
     }
 
+    /** Whether a fault that stops or cuts off servers would find none now, for example because nobody leads. */
+    static boolean wouldMiss(SimulatedCluster<?> cluster, Fault fault) {
+        boolean needsVictim = fault instanceof Fault.Kill
+                || fault instanceof Fault.PowerLoss
+                || fault instanceof Fault.Pause
+                || fault instanceof Fault.Partition
+                || fault instanceof Fault.TransferLeadership;
+        return needsVictim && !hitsAnyServer(cluster, fault);
+    }
+
     private static long tornWrites(SimulatedCluster<?> cluster, List<Long> servers) {
         return servers.stream()
                 .filter(cluster.ids()::contains)

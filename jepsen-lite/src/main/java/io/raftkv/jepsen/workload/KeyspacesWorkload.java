@@ -2,7 +2,11 @@ package io.raftkv.jepsen.workload;
 
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.KeyspacesChecker;
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,9 +70,26 @@ public final class KeyspacesWorkload implements Workload {
 
     KeyspacesWorkload() {}
 
+    /** How many replicas a keyspace has in a run that begins with this number of machines. */
+    public static int replicasOf(String name, int machines) {
+        return Math.min(machines, name.equals(SINGLE) ? 1 : name.equals(WIDE) && machines >= 5 ? 5 : 3);
+    }
+
     /** The label of the keyspace of an operation. */
     public static String labelOf(Attempt attempt) {
         return KeyspacesChecker.keyspaceOf(Objects.requireNonNull(attempt.key()));
+    }
+
+    /** Checks that a keyspace other than the first has served before the faults ended, at {@code time}. */
+    public static Verdict served(History history, Duration time) {
+        boolean hasServed = history.events().stream()
+                .anyMatch(event -> event.type() == EventType.OK
+                        && event.timeNanos() <= time.toNanos()
+                        && event.key() != null
+                        && !KeyspacesChecker.keyspaceOf(event.key()).equals(FIRST));
+        return hasServed
+                ? new Verdict.Valid("further keyspaces have served")
+                : new Verdict.Unknown("no keyspace but " + FIRST + " served before the faults ended");
     }
 
     /** From now on, clients use this name for the keyspace with this label. */

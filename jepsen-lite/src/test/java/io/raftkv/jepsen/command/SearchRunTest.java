@@ -20,13 +20,25 @@ class SearchRunTest {
 
     @Test
     void aSearchWithoutAnyVerdictSaysWhy() throws Exception {
+        assertThat(searchBriefly(new Verdict.Unknown("the run was given up"), JepsenLite.UNKNOWN))
+                .contains("the last one was seed 7", "unknown: test: the run was given up");
+    }
+
+    @Test
+    void aSearchWithFewRunsIsGoodButSaysHowLittleItTested() throws Exception {
+        assertThat(searchBriefly(new Verdict.Valid("fine"), JepsenLite.GOOD))
+                .contains("little was tested: only 1 run had a verdict");
+    }
+
+    /** The output of a search whose first run has this verdict. All further runs have none. */
+    private static String searchBriefly(Verdict first, int expectedExitCode) throws Exception {
         var text = new StringWriter();
         var out = new PrintWriter(text);
         var run = new SearchRun(out, out, new RunReport(out, out, "sim", null, "", null));
-        var findings = List.of(new TestResult.Finding("test", new Verdict.Unknown("the run was given up")));
         var hasRun = new AtomicBoolean();
         LongFunction<TestResult> test = seed -> {
-            hasRun.set(true);
+            Verdict verdict = hasRun.getAndSet(true) ? new Verdict.Unknown("the run was given up") : first;
+            var findings = List.of(new TestResult.Finding("test", verdict));
             return new TestResult(TestSpec.of("register", "kill", 7), Schedule.NONE, new History(List.of()), findings);
         };
         var within = Duration.ofMillis(20);
@@ -34,9 +46,8 @@ class SearchRunTest {
         // On a busy machine, the time can be up before the first run begins.
         while (!hasRun.get()) {
             int exitCode = run.search(listener -> new Search(test, 1, within, listener), within, violation -> {});
-            assertThat(exitCode).isEqualTo(JepsenLite.UNKNOWN);
+            assertThat(exitCode).isEqualTo(hasRun.get() ? expectedExitCode : JepsenLite.UNKNOWN);
         }
-
-        assertThat(text.toString()).contains("the last one was seed 7", "unknown: test: the run was given up");
+        return text.toString();
     }
 }

@@ -16,6 +16,19 @@ final class KeyspaceMistakes {
                     3,
                     ofCore("host.Heartbeats", "berth -> berth.heartbeatsChanged(entry.getKey())", "berth -> {}")),
             Mutant.of(
+                    "an idle group never rests",
+                    trial("none").seconds(4),
+                    1,
+                    ofCore("node.Rest", "boolean rests = idle != null &&", "boolean rests = false &&")),
+            Mutant.of(
+                    "a keyspace waits for ever for a founder whose machine was lost before it could start",
+                    trial("lost-founder.txt").nodes(5).seconds(12),
+                    3,
+                    ofServer(
+                            "catalog.Catalog",
+                            "2 * absent >= keyspace.founders().size()",
+                            "keyspace.founders().isEmpty()")),
+            Mutant.of(
                     "the journal acknowledges entries without forcing them",
                     trial("power-loss-all"),
                     5,

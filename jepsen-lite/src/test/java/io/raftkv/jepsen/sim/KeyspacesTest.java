@@ -11,12 +11,18 @@ import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.run.Draw;
+import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.workload.Store;
+import io.raftkv.server.state.MvccStore;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -51,7 +57,79 @@ class KeyspacesTest {
                 .extracting(operation ->
                         KeyspacesChecker.keyspaceOf(operation.invocation().key()))
                 .contains("default", "events", "events.2", "team-a", "scratch");
+        KeyspaceTally completed = KeyspaceTally.of(result).orElseThrow();
+        assertThat(completed.movesOnRequest()).isEqualTo(1);
+        assertThat(completed.lostReplicas()).isEqualTo(1);
+        assertThat(completed.lostMachines()).isEqualTo(1);
+        assertThat(completed.drains()).isEqualTo(1);
         assertThat(SimulatedWorld.run(spec, FAULTS, Build.CORRECT).history()).isEqualTo(result.history());
+    }
+
+    /** No keyspace exists yet when the fault is due. */
+    @Test
+    void lossWaitsUntilTheKeyspaceCanSurviveIt() {
+        TestResult result = run(3, 5, "100ms lose-replica start lose-replica events S1", Build.CORRECT);
+
+        assertThat(result.conclusion()).isEqualTo(Conclusion.GOOD);
+        assertThat(KeyspaceTally.of(result)).contains(new KeyspaceTally(0, 0, 0, 0, 0, 1));
+    }
+
+    @Test
+    void lossThatIsStillImpossibleAtItsEndIsLeftOut() {
+        TestResult result = run(3, 4, """
+                100ms lose-replica start lose-replica events S1
+                300ms lose-replica end restart all
+                """, Build.CORRECT);
+
+        assertThat(verdictOf(result, "test"))
+                .isEqualTo(new Verdict.Unknown("these faults never took effect: lose-replica"));
+        assertThat(KeyspaceTally.of(result)).contains(KeyspaceTally.NONE);
+    }
+
+    @Test
+    void runInWhichOnlyTheFirstKeyspaceServesIsNotGood() {
+        var refusing = (Store) Proxy.newProxyInstance(
+                Store.class.getClassLoader(),
+                new Class<?>[] {Store.class},
+                (proxy, method, arguments) -> CompletableFuture.failedFuture(new NotDoneException("refused")));
+
+        TestResult result = run(3, 4, "", inFurtherKeyspaces(usual -> refusing));
+
+        assertThat(verdictOf(result, "test"))
+                .isEqualTo(new Verdict.Unknown("no keyspace but default served before the faults ended"));
+    }
+
+    @Test
+    void serverThatSendsRequestsToTheWrongKeyspaceIsFound() {
+        var first = new AtomicReference<Store>();
+
+        TestResult result =
+                run(3, 5, "", inFurtherKeyspaces(usual -> first.updateAndGet(old -> old == null ? usual : old)));
+
+        assertThat(verdictOf(result, new KeyspacesChecker().name()))
+                .isInstanceOfSatisfying(
+                        Verdict.Invalid.class,
+                        violation -> assertThat(violation.kinds()).containsExactly("value of another keyspace"));
+    }
+
+    /** The second {@code events} begins on S3 and S4. S4 is lost after creating its replica, while S3 is paused. */
+    @Test
+    void keyspaceThatLosesOneOfTwoFoundersBeforeItsFirstElectionGetsNoVerdict() {
+        TestResult result = run(5, 12, """
+                1900ms disk-corrupt start disk-corrupt S4 identity
+                2000ms kill start kill S5
+                9000ms drain start drain S1 on
+                9000ms drain start drain S2 on
+                9000ms renew-keyspace start remove-keyspace events
+                10000ms pause start pause S3
+                10100ms renew-keyspace start add-keyspace events
+                10600ms kill start kill S4
+                10700ms pause end resume S3
+                """, Build.CORRECT);
+
+        assertThat(verdictOf(result, "recovery"))
+                .isEqualTo(new Verdict.Unknown(
+                        "keyspace events.2 has begun with two replicas, and lost one before its first election"));
     }
 
     /** S5 is known to be silent, and S4 is not yet, so the second {@code events} begins on S3 and S4. */
@@ -105,14 +183,53 @@ class KeyspacesTest {
         long first = Long.getLong("raftkv.keyspaces.seed", 1);
         long runs = Long.getLong(RUNS);
 
-        Map<Conclusion, List<String>> commands = LongStream.range(first, first + runs)
+        record Run(Conclusion conclusion, String command, KeyspaceTally completed) {}
+        List<Run> all = LongStream.range(first, first + runs)
                 .parallel()
                 .mapToObj(seed -> SimulatedWorld.run(DRAW.test(seed)))
-                .collect(Collectors.groupingBy(
-                        TestResult::conclusion,
-                        Collectors.mapping(result -> result.spec().commandLine("sim"), Collectors.toList())));
+                .map(result -> new Run(
+                        result.conclusion(),
+                        result.spec().commandLine("sim"),
+                        KeyspaceTally.of(result).orElseThrow()))
+                .toList();
+        long unknown = all.stream()
+                .filter(run -> run.conclusion() == Conclusion.UNKNOWN)
+                .count();
+        KeyspaceTally completed = all.stream().map(Run::completed).reduce(KeyspaceTally.NONE, KeyspaceTally::plus);
+        System.out.printf("%d runs, %d unknown; %s%n", runs, unknown, completed);
 
-        assertThat(commands.getOrDefault(Conclusion.VIOLATION, List.of())).isEmpty();
-        assertThat(commands.get(Conclusion.GOOD)).hasSizeGreaterThan((int) runs / 2);
+        assertThat(all)
+                .filteredOn(run -> run.conclusion() == Conclusion.VIOLATION)
+                .isEmpty();
+        // The limits leave room for chance in a thousand runs or more.
+        assertThat(unknown).as("runs without a verdict").isLessThanOrEqualTo(runs / 10);
+        assertThat(completed.movesOnRequest()).isGreaterThanOrEqualTo(runs);
+        assertThat(completed.movesDuringFaults()).isGreaterThanOrEqualTo(2 * runs);
+        assertThat(completed.drains()).isGreaterThanOrEqualTo(runs / 6);
+        assertThat(completed.lostMachines()).isGreaterThanOrEqualTo(runs / 2);
+        assertThat(completed.lostReplicas()).isGreaterThanOrEqualTo(runs / 2);
+    }
+
+    private static TestResult run(int nodes, int seconds, String faults, Build build) {
+        var spec = new TestSpec("keyspaces", "none", nodes, 3, 20, Duration.ofSeconds(seconds), 2);
+        return SimulatedWorld.run(spec, Schedule.parse(faults), build);
+    }
+
+    /** A build with another front end in all keyspaces but the first. */
+    private static Build inFurtherKeyspaces(UnaryOperator<Store> frontEnd) {
+        return new Build() {
+            @Override
+            public Store frontEnd(Store usual, MvccStore store) {
+                return usual instanceof HostedStore ? frontEnd.apply(usual) : usual;
+            }
+        };
+    }
+
+    private static Verdict verdictOf(TestResult result, String check) {
+        return result.findings().stream()
+                .filter(finding -> finding.check().equals(check))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no check " + check + " among " + result.findings()))
+                .verdict();
     }
 }
