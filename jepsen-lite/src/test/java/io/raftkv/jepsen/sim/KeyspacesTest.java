@@ -16,9 +16,12 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.sim.Simulation;
 import io.raftkv.server.state.MvccStore;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -153,6 +156,26 @@ class KeyspacesTest {
                 .anyMatch(operation -> operation.outcome() == EventType.OK
                         && operation.invocation().key().startsWith("events.2/")
                         && operation.completion().timeNanos() < spec.time().toNanos());
+    }
+
+    /** Otherwise a replica would apply and flush entries whose force the power failure has interrupted. */
+    @Test
+    void noLoopRunsAfterTheJournalWhenThePowerFails() {
+        var cluster = new SimulatedServers(new Simulation(1), 1, Build.CORRECT, SimulatedRun.usualTrace()).cluster();
+        var turns = new ArrayList<String>();
+
+        for (int i = 0; i < 20 && turns.isEmpty(); i++) { // only some power failures let the loops run once more
+            for (String name : List.of("raft-journal", "raft-consensus")) {
+                cluster.environment(1).newLoop(name, now -> {
+                    turns.add(name);
+                    return LoopBody.WHEN_WOKEN;
+                });
+            }
+            cluster.crash(1);
+            cluster.restart(1);
+        }
+
+        assertThat(turns).containsExactly("raft-consensus", "raft-journal");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.transport.Transport;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,8 @@ final class SimulatedEnvironment implements Environment {
         OVER
     }
 
-    private static final Set<String> WAIT_FOR_DISK = Set.of("raft-log-writer", "raft-journal");
+    private static final String JOURNAL = "raft-journal";
+    private static final Set<String> WAIT_FOR_DISK = Set.of("raft-log-writer", JOURNAL);
 
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -35,6 +37,7 @@ final class SimulatedEnvironment implements Environment {
     private final Runnable afterEach;
     private final List<SimulatedLoop> loops = new ArrayList<>();
     private final Set<SimulatedLoop> logWriters = new HashSet<>();
+    private final Set<SimulatedLoop> journals = new HashSet<>();
     private Life life = Life.RUNS;
 
     /** The loop whose body is running; null between runs. */
@@ -93,6 +96,9 @@ final class SimulatedEnvironment implements Environment {
         var loop = new SimulatedLoop(this, simulation, body);
         if (WAIT_FOR_DISK.contains(name)) {
             logWriters.add(loop);
+        }
+        if (name.equals(JOURNAL)) {
+            journals.add(loop);
         }
         loops.add(loop);
         return loop;
@@ -182,7 +188,10 @@ final class SimulatedEnvironment implements Environment {
     private void finishOrNot() {
         transport.close();
         if (life == Life.RUNS && random.nextBoolean()) {
-            List.copyOf(loops).forEach(SimulatedLoop::runLast);
+            // A force that the power failure interrupts returns here, so no node may run after the journal.
+            var journalsLast = new ArrayList<>(loops);
+            journalsLast.sort(Comparator.comparing(journals::contains));
+            journalsLast.forEach(SimulatedLoop::runLast);
         }
         end();
     }
