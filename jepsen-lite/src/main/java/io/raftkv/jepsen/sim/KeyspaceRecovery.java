@@ -63,18 +63,32 @@ final class KeyspaceRecovery {
                 .or(this::loseLeaderAtRest)
                 .map(this::violation)
                 .or(() -> servers.catalog().keyspaces().stream()
-                        .filter(this::wasBornWithoutMajority)
+                        .flatMap(keyspace -> excuseOf(keyspace).stream())
                         .findFirst()
-                        .map(keyspace -> new Verdict.Unknown(nameOf(keyspace)
-                                + " has begun with two replicas, and lost one before its first election")))
+                        .map(Verdict.Unknown::new))
                 .orElse(null);
+    }
+
+    /**
+     * Why no server can make a keyspace recover, if that is so. Losses are chosen so that all keyspaces survive them, but
+     * a machine that is damaged or about to be removed may still run, and get new replicas.
+     */
+    Optional<String> excuseOf(Keyspace keyspace) {
+        if (wasBornWithoutMajority(keyspace)) {
+            return Optional.of(
+                    nameOf(keyspace) + " has begun with two replicas, and lost one before its first election");
+        }
+        return keyspace.term() > 0
+                        && servers.keyspace(keyspace.group()).dependsOnDoomedReplica(servers.losses()::isGone)
+                ? Optional.of(nameOf(keyspace) + " needs a replica that began on a machine that was about to be lost")
+                : Optional.empty();
     }
 
     /**
      * Whether one of only two founders was created, and then lost with its machine before the keyspace had a leader. The
      * controller cannot know that such a keyspace has no data. It must replace a founder that was never created.
      */
-    boolean wasBornWithoutMajority(Keyspace keyspace) {
+    private boolean wasBornWithoutMajority(Keyspace keyspace) {
         return keyspace.term() == 0
                 && keyspace.founders().size() == 2
                 && keyspace.replicas().stream()
@@ -85,7 +99,8 @@ final class KeyspaceRecovery {
 
     /** The keyspaces that must recover. */
     private Stream<Keyspace> keyspaces() {
-        return servers.catalog().keyspaces().stream().filter(keyspace -> !wasBornWithoutMajority(keyspace));
+        return servers.catalog().keyspaces().stream()
+                .filter(keyspace -> excuseOf(keyspace).isEmpty());
     }
 
     private Optional<Flaw> flaw() {

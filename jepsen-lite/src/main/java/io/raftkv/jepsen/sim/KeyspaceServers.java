@@ -220,10 +220,10 @@ final class KeyspaceServers implements Servers<Attempt> {
         return TookEffect.wouldMiss(cluster(), fault) ? Optional.empty() : losses.accept(fault);
     }
 
-    /** Most losses are affordable only between moves, and there are few of each fault in a run. */
+    /** Most losses are affordable only between moves. Damage does not wait, because its machine may run again by then. */
     @Override
-    public boolean postponesFaults() {
-        return true;
+    public boolean postpones(Fault fault) {
+        return !(fault instanceof Fault.DiskCorrupt);
     }
 
     @Override
@@ -289,7 +289,9 @@ final class KeyspaceServers implements Servers<Attempt> {
         Verdict refusal = recovery.run();
         keyspaces.forEach((group, keyspace) -> {
             Keyspace listed = catalog.keyspace(group);
-            if (listed == null || listed.founders().isEmpty() || recovery.wasBornWithoutMajority(listed)) {
+            if (listed == null
+                    || listed.founders().isEmpty()
+                    || recovery.excuseOf(listed).isPresent()) {
                 workload.giveUp(keyspace.label());
             }
         });

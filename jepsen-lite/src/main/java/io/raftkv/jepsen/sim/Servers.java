@@ -44,7 +44,7 @@ interface Servers<A extends Invocation> {
     }
 
     /** Whether a fault that cannot happen now is tried again later. Otherwise it is left out. */
-    default boolean postponesFaults() {
+    default boolean postpones(Fault fault) {
         return false;
     }
 

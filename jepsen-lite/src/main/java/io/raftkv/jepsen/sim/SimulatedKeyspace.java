@@ -44,6 +44,9 @@ final class SimulatedKeyspace {
     /** Replicas that have failed at some time. Their group may give them up. */
     private final Set<Long> troubled = new HashSet<>();
 
+    /** Replicas that first started on a machine that still ran, although a fault had already doomed it. */
+    private final Set<Long> doomed = new HashSet<>();
+
     private long term;
     private long lastTurn;
 
@@ -71,7 +74,9 @@ final class SimulatedKeyspace {
 
     RaftNode<KvResult> start(long machine, RaftNodeConfig config, Environment hosted, KvStateMachine stateMachine) {
         long server = config.raft().self();
-        started.put(server, machine);
+        if (started.put(server, machine) == null && isMachineLost.test(machine)) {
+            doomed.add(server);
+        }
         note(server, "starts");
         return group.start(config, hosted, stateMachine);
     }
@@ -101,6 +106,15 @@ final class SimulatedKeyspace {
     boolean isDead(long server) {
         Long machine = started.get(server);
         return dead.contains(server) || (machine != null && isMachineLost.test(machine));
+    }
+
+    /** Whether every living replica needs one that was doomed from its start, and whose machine is now gone. */
+    boolean dependsOnDoomedReplica(LongPredicate isMachineGone) {
+        Set<Long> gone = doomed.stream()
+                .filter(server -> !dead.contains(server) && isMachineGone.test(started.getOrDefault(server, 0L)))
+                .collect(Collectors.toSet());
+        return !gone.isEmpty()
+                && configurations().stream().noneMatch(members -> members.isMajority(id -> !gone.contains(id)));
     }
 
     /** The configurations that living replicas use, or would use if they started. */

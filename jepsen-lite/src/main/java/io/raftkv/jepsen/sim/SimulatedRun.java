@@ -194,7 +194,7 @@ public final class SimulatedRun<A extends Invocation> {
                 .flatMap(servers::accept);
         if (accepted.isPresent()) {
             inject(new Step(step.at(), step.moment(), step.nemesis(), step.phase(), accepted.get()));
-        } else if (servers.postponesFaults() && !asked.isOver(step, POSTPONEMENT.plusNanos(simulation.now()))) {
+        } else if (servers.postpones(step.fault()) && !asked.isOver(step, POSTPONEMENT.plusNanos(simulation.now()))) {
             simulation.schedule(POSTPONEMENT.toNanos(), () -> attempt(step));
         }
     }

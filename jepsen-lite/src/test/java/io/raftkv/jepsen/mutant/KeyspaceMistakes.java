@@ -19,7 +19,7 @@ final class KeyspaceMistakes {
                     "an idle group never rests",
                     trial("none").seconds(4),
                     1,
-                    ofCore("node.Rest", "boolean rests = idle != null &&", "boolean rests = false &&")),
+                    ofCore("node.ConsensusLoop", "rests = rest.begins(now, isBusy);", "rests = false;")),
             Mutant.of(
                     "a keyspace waits for ever for a founder whose machine was lost before it could start",
                     trial("lost-founder.txt").nodes(5).seconds(12),

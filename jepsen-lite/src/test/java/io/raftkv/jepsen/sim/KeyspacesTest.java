@@ -135,6 +135,22 @@ class KeyspacesTest {
                         "keyspace events.2 has begun with two replicas, and lost one before its first election"));
     }
 
+    /** S2 is damaged, but runs until it is killed. By then it has the only replica of {@code scratch}. */
+    @Test
+    void keyspaceThatMovesToADoomedMachineGetsNoVerdict() {
+        TestResult result = run(3, 6, """
+                3000ms drain start drain S2 on
+                3500ms drain end drain all off
+                3500ms disk-corrupt start disk-corrupt S2 identity
+                4000ms move-replica start move-replica scratch S2
+                5500ms kill start kill S2
+                """, Build.CORRECT);
+
+        assertThat(verdictOf(result, "recovery"))
+                .isEqualTo(new Verdict.Unknown(
+                        "keyspace scratch needs a replica that began on a machine that was about to be lost"));
+    }
+
     /** S5 is known to be silent, and S4 is not yet, so the second {@code events} begins on S3 and S4. */
     @Test
     void keyspaceThatBeginsOnADeadMachineServesBeforeThatMachineReturns() {
