@@ -23,8 +23,6 @@ public record KeyspaceTally(
     public static final KeyspaceTally NONE = new KeyspaceTally(0, 0, 0, 0, 0, 0);
 
     private static final String CHECK = "completed";
-    private static final String TEXT =
-            "moves: %d (%d on request, %d during faults), drains: %d, lost machines: %d, lost replicas: %d";
 
     /** The tally among the findings of a run; empty for other workloads. */
     public static Optional<KeyspaceTally> of(TestResult result) {
@@ -58,6 +56,13 @@ public record KeyspaceTally(
     @Override
     public String toString() {
         return String.format(
-                Locale.ROOT, TEXT, moves, movesOnRequest, movesDuringFaults, drains, lostMachines, lostReplicas);
+                Locale.ROOT,
+                "moves: %d (%d on request, %d during faults), drains: %d, lost machines: %d, lost replicas: %d",
+                moves,
+                movesOnRequest,
+                movesDuringFaults,
+                drains,
+                lostMachines,
+                lostReplicas);
     }
 }
