@@ -1,13 +1,8 @@
 package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.server.store.ReadView;
-import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
 
 /**
  * The region with the current state of a store, which an installed snapshot replaces. Keeps the region open for each
@@ -26,31 +21,6 @@ final class LiveRegion {
     LiveRegion(Region region, String store) {
         this.region = region;
         this.store = store;
-    }
-
-    ReadView view() {
-        return new RocksView(enter());
-    }
-
-    Transaction begin() {
-        return new RocksTransaction(enter());
-    }
-
-    byte @Nullable [] get(Space space, byte[] key) {
-        return get(space, key, Region::readOptions);
-    }
-
-    byte @Nullable [] getDurable(Space space, byte[] key) {
-        return get(space, key, entered -> entered.database().durableReadOptions());
-    }
-
-    private byte @Nullable [] get(Space space, byte[] key, Function<Region, ReadOptions> options) {
-        var entered = enter();
-        try {
-            return entered.get(space, key, options.apply(entered));
-        } finally {
-            entered.exit();
-        }
     }
 
     <T> T call(Function<Region, T> work) {
@@ -95,7 +65,8 @@ final class LiveRegion {
         closed = true;
     }
 
-    private Region enter() {
+    /** The current region, which stays open until the caller exits it. */
+    Region enter() {
         while (true) {
             checkOpen();
             var current = region;

@@ -7,13 +7,9 @@ import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
-import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link OrderedStore} on RocksDB, with a column family for each space and no write-ahead log. All column families
@@ -22,16 +18,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The state is in one {@link RocksDatabase}. Installing a snapshot replaces it with another one. Views of the old
  * database stay readable, and its directory is deleted when the last of them is closed.
  */
-public final class RocksStore implements OrderedStore {
-    private final StoreDirectory directory;
+public final class RocksStore extends RegionStore {
     private final SnapshotInbox inbox;
-    private final FullMerge merge = new FullMerge();
-    private final LiveRegion live;
 
     private RocksStore(StoreDirectory directory, SnapshotInbox inbox, RocksDatabase database) {
-        this.directory = directory;
+        super(directory, new LiveRegion(Region.whole(database), "the store in " + directory.describe()));
         this.inbox = inbox;
-        this.live = new LiveRegion(Region.whole(database), "the store in " + directory.describe());
     }
 
     /**
@@ -68,21 +60,6 @@ public final class RocksStore implements OrderedStore {
         }
     }
 
-    @Override
-    public ReadView view() {
-        return live.view();
-    }
-
-    @Override
-    public Transaction begin() {
-        return live.begin();
-    }
-
-    @Override
-    public void flush() {
-        live.run(Region::flush);
-    }
-
     /** Flushes, unless the disk is so full that the small files might not be merged. */
     public void flushIfThereIsRoom() {
         live.run(region -> {
@@ -90,16 +67,6 @@ public final class RocksStore implements OrderedStore {
                 region.flush();
             }
         });
-    }
-
-    @Override
-    public byte @Nullable [] get(Space space, byte[] key) {
-        return live.get(space, key);
-    }
-
-    @Override
-    public byte @Nullable [] getDurable(Space space, byte[] key) {
-        return live.getDurable(space, key);
     }
 
     @Override
@@ -141,28 +108,12 @@ public final class RocksStore implements OrderedStore {
         }
     }
 
-    @Override
-    public boolean reclaim() {
-        return live.call(merge::run);
-    }
-
-    @Override
-    public void stopReclaiming() {
-        merge.stop();
-    }
-
     /**
      * Adapts to the free disk space, so that merging files does not use the last of it. Must be called about once a
      * second, by one thread.
      */
     public void followFreeSpace() {
         live.run(region -> region.database().followFreeSpace());
-    }
-
-    /** {@inheritDoc} Leaves as much space free as merging files does. */
-    @Override
-    public @Nullable FileChannel temporaryFile(long bytes) {
-        return directory.temporaryFile(bytes);
     }
 
     /** {@inheritDoc} Files that only an open view still needs do not count. */

@@ -6,11 +6,7 @@ import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
-import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
-import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -18,13 +14,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One store of a {@link SharedRocks}, which owns its region. */
-final class SharedStore implements OrderedStore {
+final class SharedStore extends RegionStore {
     private final SharedRocks owner;
     private final long id;
-    private final StoreDirectory directory;
     private final SnapshotInbox inbox;
-    private final LiveRegion live;
-    private final FullMerge merge = new FullMerge();
     private volatile @Nullable InFiles measured;
 
     /**
@@ -36,36 +29,10 @@ final class SharedStore implements OrderedStore {
     private record InFiles(Region region, long version, long bytes, long mark) {}
 
     SharedStore(SharedRocks owner, long id, StoreDirectory directory, SnapshotInbox inbox, Region region) {
+        super(directory, new LiveRegion(region, owner.describe(id)));
         this.owner = owner;
         this.id = id;
-        this.directory = directory;
         this.inbox = inbox;
-        this.live = new LiveRegion(region, owner.describe(id));
-    }
-
-    @Override
-    public ReadView view() {
-        return live.view();
-    }
-
-    @Override
-    public Transaction begin() {
-        return live.begin();
-    }
-
-    @Override
-    public void flush() {
-        live.run(Region::flush);
-    }
-
-    @Override
-    public byte @Nullable [] get(Space space, byte[] key) {
-        return live.get(space, key);
-    }
-
-    @Override
-    public byte @Nullable [] getDurable(Space space, byte[] key) {
-        return live.getDurable(space, key);
     }
 
     @Override
@@ -97,11 +64,6 @@ final class SharedStore implements OrderedStore {
         inbox.discard();
     }
 
-    @Override
-    public @Nullable FileChannel temporaryFile(long bytes) {
-        return directory.temporaryFile(bytes);
-    }
-
     /** {@inheritDoc} At least one block, because the files do not show smaller parts. */
     @Override
     public long sizeInBytes() {
@@ -124,16 +86,6 @@ final class SharedStore implements OrderedStore {
         return sizeInBytes();
     }
 
-    @Override
-    public boolean reclaim() {
-        return live.call(merge::run);
-    }
-
-    @Override
-    public void stopReclaiming() {
-        merge.stop();
-    }
-
     boolean isOpen() {
         return !live.isClosed();
     }
@@ -141,7 +93,7 @@ final class SharedStore implements OrderedStore {
     /** Does not flush; {@link SharedRocks#close} does that once for all stores. */
     @Override
     public void close() {
-        merge.stop();
+        stopReclaiming();
         live.close();
     }
 }

@@ -1,0 +1,75 @@
+package io.raftkv.server.store.rocksdb;
+
+import io.raftkv.server.store.OrderedStore;
+import io.raftkv.server.store.ReadView;
+import io.raftkv.server.store.Space;
+import io.raftkv.server.store.Transaction;
+import java.nio.channels.FileChannel;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+
+/**
+ * Reads and writes a store whose state is in a region. Snapshots, sizes and closing depend on whether that is a whole
+ * database ({@link RocksStore}) or a part of one ({@link SharedStore}).
+ */
+abstract class RegionStore implements OrderedStore {
+    final StoreDirectory directory;
+    final LiveRegion live;
+    private final FullMerge merge = new FullMerge();
+
+    RegionStore(StoreDirectory directory, LiveRegion live) {
+        this.directory = directory;
+        this.live = live;
+    }
+
+    @Override
+    public ReadView view() {
+        return new RocksView(live.enter());
+    }
+
+    @Override
+    public Transaction begin() {
+        return new RocksTransaction(live.enter());
+    }
+
+    @Override
+    public void flush() {
+        live.run(Region::flush);
+    }
+
+    @Override
+    public byte @Nullable [] get(Space space, byte[] key) {
+        return get(space, key, Region::readOptions);
+    }
+
+    @Override
+    public byte @Nullable [] getDurable(Space space, byte[] key) {
+        return get(space, key, entered -> entered.database().durableReadOptions());
+    }
+
+    private byte @Nullable [] get(Space space, byte[] key, Function<Region, ReadOptions> options) {
+        var entered = live.enter();
+        try {
+            return entered.get(space, key, options.apply(entered));
+        } finally {
+            entered.exit();
+        }
+    }
+
+    /** {@inheritDoc} Leaves as much space free as merging files does. */
+    @Override
+    public @Nullable FileChannel temporaryFile(long bytes) {
+        return directory.temporaryFile(bytes);
+    }
+
+    @Override
+    public boolean reclaim() {
+        return live.call(merge::run);
+    }
+
+    @Override
+    public void stopReclaiming() {
+        merge.stop();
+    }
+}
