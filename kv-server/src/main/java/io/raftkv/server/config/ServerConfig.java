@@ -5,9 +5,7 @@ import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.transport.PeerSecurity;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -434,57 +432,19 @@ public record ServerConfig(
         if (name.isBlank() || name.contains("=") || name.contains(",")) {
             throw new StartRefusedException("--name '" + name + "': must not be empty or contain '=' or ','");
         }
-        requireReachable("--advertise-client-urls", client);
-        requireReachable("--initial-advertise-peer-urls", peer);
-        requireClientScheme(
+        UrlRules.requireReachable("--advertise-client-urls", client);
+        UrlRules.requireReachable("--initial-advertise-peer-urls", peer);
+        UrlRules.requireClientScheme(
                 client.listen(),
                 Stream.concat(metricsUrls.stream(), keyspaces.urls().stream()).toList(),
                 clientSecurity);
-        requirePeerScheme("--listen-peer-urls", peer.listen(), peerSecurity);
-        requirePeerScheme("--initial-advertise-peer-urls", peer.advertise(), peerSecurity);
-        requirePeerScheme(
+        UrlRules.requirePeerScheme("--listen-peer-urls", peer.listen(), peerSecurity);
+        UrlRules.requirePeerScheme("--initial-advertise-peer-urls", peer.advertise(), peerSecurity);
+        UrlRules.requirePeerScheme(
                 "--initial-cluster",
                 cluster.members().stream().map(InitialMember::peerUrl).toList(),
                 peerSecurity);
-        requireDifferentPorts(client, peer, metricsUrls, keyspaces.urls());
-    }
-
-    /** Refuses certificates that no URL uses, because the operator would believe that clients use TLS. */
-    private static void requireClientScheme(List<Url> clientUrls, List<Url> otherUrls, ClientSecurity security) {
-        boolean hasTls = !(security instanceof ClientSecurity.Plaintext);
-        var secured = Stream.concat(clientUrls.stream(), otherUrls.stream())
-                .filter(url -> url.scheme() == Url.Scheme.HTTPS)
-                .findFirst();
-        if (secured.isPresent() && !hasTls) {
-            throw new StartRefusedException(secured.get() + ": https needs --cert-file and --key-file, or --auto-tls");
-        }
-        if (secured.isEmpty() && hasTls) {
-            throw new StartRefusedException("--cert-file and --auto-tls have no effect, because no URL in"
-                    + " --listen-client-urls is https://: use https://"
-                    + clientUrls.getFirst().authority());
-        }
-    }
-
-    private static void requirePeerScheme(String flag, List<Url> urls, PeerSecurity security) {
-        boolean secured = !(security instanceof PeerSecurity.Plaintext);
-        for (var url : urls) {
-            if (secured != (url.scheme() == Url.Scheme.HTTPS)) {
-                throw new StartRefusedException(flag + " " + url + ": "
-                        + (secured
-                                ? "--peer-cert-file secures the connections between members, so this must be https://,"
-                                        + " on all members"
-                                : "https needs --peer-cert-file, --peer-key-file and --peer-trusted-ca-file"));
-            }
-        }
-    }
-
-    private static void requireReachable(String flag, Urls urls) {
-        for (var url : urls.advertise()) {
-            if (url.isWildcard()) {
-                throw new StartRefusedException(flag + " " + url
-                        + ": others cannot connect to a wildcard address; use an address or name of this machine");
-            }
-        }
+        UrlRules.requireDifferentPorts(client, peer, metricsUrls, keyspaces.urls());
     }
 
     /**
@@ -503,23 +463,6 @@ public record ServerConfig(
                     + printed(peer.advertise()) + ": they must be the same");
         }
         return own;
-    }
-
-    private static void requireDifferentPorts(Urls client, Urls peer, List<Url> metricsUrls, List<Url> keyspaceUrls) {
-        var flagOf = new HashMap<Url, String>();
-        claim(flagOf, "--listen-client-urls", client.listen());
-        claim(flagOf, "--listen-peer-urls", peer.listen());
-        claim(flagOf, "--listen-metrics-urls", metricsUrls);
-        claim(flagOf, "--keyspace-urls", keyspaceUrls);
-    }
-
-    private static void claim(Map<Url, String> flagOf, String flag, List<Url> urls) {
-        for (var url : urls) {
-            var other = url.port() == 0 ? null : flagOf.putIfAbsent(url, flag);
-            if (other != null) {
-                throw new StartRefusedException(url + " is in both " + other + " and " + flag + ": use another port");
-            }
-        }
     }
 
     private static String printed(List<?> values) {
