@@ -35,7 +35,7 @@ class AnswersTest {
     /** A server with limited memory for responses. */
     private static final class Member {
         final CountingStore counting = new CountingStore();
-        final MvccStore store = new MvccStore(counting);
+        final MvccStore store = new MvccStore(counting.store);
         final KvStateMachine machine;
 
         Member(long maxAnswerBytes) {

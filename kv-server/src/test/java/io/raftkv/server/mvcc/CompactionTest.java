@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -94,15 +93,11 @@ class CompactionTest {
 
     /** A store in memory that cannot begin a transaction while it is broken. */
     private OrderedStore failing(AtomicBoolean broken) {
-        return (OrderedStore) Proxy.newProxyInstance(
-                OrderedStore.class.getClassLoader(),
-                new Class<?>[] {OrderedStore.class},
-                (proxy, method, arguments) -> {
-                    if (broken.get() && method.getName().equals("begin")) {
-                        throw new StorageException("the disk does not answer");
-                    }
-                    return method.invoke(store.memory, arguments);
-                });
+        return InterceptedStore.before(store.memory, method -> {
+            if (broken.get() && method.equals("begin")) {
+                throw new StorageException("the disk does not answer");
+            }
+        });
     }
 
     @Test

@@ -21,7 +21,7 @@ class PagingTest {
     private static final int PAGE = 200;
 
     private final CountingStore counting = new CountingStore();
-    private final MvccStore store = new MvccStore(counting);
+    private final MvccStore store = new MvccStore(counting.store);
 
     @Test
     void pagesTogetherCostAtMostTwiceWhatOneRangeCosts() throws KvException {

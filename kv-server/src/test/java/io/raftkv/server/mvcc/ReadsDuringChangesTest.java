@@ -7,17 +7,14 @@ import static io.raftkv.server.mvcc.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.server.state.MvccStore;
-import io.raftkv.server.store.OrderedStore;
-import io.raftkv.server.store.Transaction;
 import io.raftkv.server.store.memory.MemoryStore;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
 /** Reads after a batch or a snapshot has reached the store, but before the writer has finished. */
 class ReadsDuringChangesTest {
     private final MemoryStore memory = new MemoryStore();
-    private final MvccStore store = new MvccStore(observed(OrderedStore.class, memory));
+    private final MvccStore store = new MvccStore(InterceptedStore.after(memory, this::readAfterChange));
     private Callable<?> inBetween = () -> "nothing";
     private int times;
 
@@ -58,15 +55,10 @@ class ReadsDuringChangesTest {
         }
     }
 
-    /** A wrapper that runs a read as soon as something was committed or installed. */
-    private <T> T observed(Class<T> type, T observed) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    Object result = method.invoke(observed, arguments);
-                    if (method.getName().equals("commit") || method.getName().equals("install")) {
-                        times += inBetween.call().equals("read") ? 1 : 0;
-                    }
-                    return result instanceof Transaction begun ? observed(Transaction.class, begun) : result;
-                }));
+    /** Runs a read as soon as something was committed or installed. */
+    private void readAfterChange(String method) throws Exception {
+        if (method.equals("commit") || method.equals("install")) {
+            times += inBetween.call().equals("read") ? 1 : 0;
+        }
     }
 }

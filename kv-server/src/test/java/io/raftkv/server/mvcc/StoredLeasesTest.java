@@ -12,7 +12,6 @@ import io.raftkv.server.state.ApplyBatch;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.memory.MemoryStore;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -130,20 +129,15 @@ class StoredLeasesTest {
      * Starts the applier as soon as the listening thread has a view, and lets it run until it is blocked or finished.
      */
     private OrderedStore observed(MemoryStore memory) {
-        Class<OrderedStore> type = OrderedStore.class;
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    Object result = method.invoke(memory, arguments);
-                    if (isListening && method.getName().equals("view") && Thread.currentThread() != applier) {
-                        isListening = false;
-                        applier.start();
-                        while (applier.getState() != Thread.State.BLOCKED
-                                && applier.getState() != Thread.State.TERMINATED) {
-                            Thread.onSpinWait();
-                        }
-                    }
-                    return result;
-                }));
+        return InterceptedStore.after(memory, method -> {
+            if (isListening && method.equals("view") && Thread.currentThread() != applier) {
+                isListening = false;
+                applier.start();
+                while (applier.getState() != Thread.State.BLOCKED && applier.getState() != Thread.State.TERMINATED) {
+                    Thread.onSpinWait();
+                }
+            }
+        });
     }
 
     private static final class Known implements LeaseListener {
