@@ -100,6 +100,28 @@ jobs:
           -Dit.test=RollingUpgradeIT -Dfailsafe.failIfNoSpecifiedTests=false
           -Draftkv.upgrade.from=34057d1
 
+  earlier-releases:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # The releases are built from the history.
+          fetch-depth: 0
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install -y etcd-client
+      # The data of each earlier format opens as the first keyspace, and the client of that time goes on with it.
+      - run: .ci/earlier-releases
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: earlier-releases-runs
+          path: target/releases/runs
+
   faults:
     runs-on: ubuntu-latest
     timeout-minutes: 60
