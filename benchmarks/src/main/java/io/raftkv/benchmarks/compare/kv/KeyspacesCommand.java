@@ -88,12 +88,12 @@ public final class KeyspacesCommand implements Callable<Integer> {
             many.use(all);
             one.use(to("k0", all));
             comparePuts(plan, servers, many, one);
+            measureIdle(plan, servers, "after the puts"); // also lets RocksDB finish merging its files
             many.use(to("k1", all));
             measure(plan, servers, many, MANY, ALONE, 1);
             measureBeside(plan, servers, many, one, BESIDE_BUSY);
             client.keyspaces().setRate("k0", RATE);
             measureBeside(plan, servers, many, one, BESIDE_LIMITED);
-            measureIdle(plan, servers, "after the puts");
         }
         String heading = "Many keyspaces on " + SERVERS + " servers; medians of " + plan.rounds() + " rounds. "
                 + Surroundings.describe() + ".\n\n" + String.join("\n", lines);
