@@ -2,6 +2,8 @@ package io.raftkv.server.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,23 +18,13 @@ public final class RecentEvents {
     /** The estimated memory of an event in addition to its bytes: its objects and their entries in lists. */
     private static final long OVERHEAD_BYTES = 120;
 
-    private static final Events DISCARDED = new Events(0);
-
     /** The events of one revision. */
-    private static final class Events {
-        private final long revision;
-        private final List<StoredVersion> versions = new ArrayList<>(1);
-        private long bytes;
+    private record Events(List<StoredVersion> versions, long bytes) {}
 
-        Events(long revision) {
-            this.revision = revision;
-        }
-    }
-
-    /** Collects the events of a batch, whose revisions must follow each other. Not thread-safe. */
+    /** Collects the events of a batch. Not thread-safe. */
     public static final class Batch {
         private final long maxBytes;
-        private final List<Events> revisions = new ArrayList<>();
+        private final NavigableMap<Long, List<StoredVersion>> revisions = new TreeMap<>();
         private long bytes;
 
         private Batch(long maxBytes) {
@@ -40,26 +32,17 @@ public final class RecentEvents {
         }
 
         void add(long revision, StoredVersion version) {
-            long size = OVERHEAD_BYTES + version.key().length + version.stored().length;
-            bytes += size;
-            if (bytes > maxBytes) {
+            bytes += sizeOf(version);
+            if (bytes <= maxBytes) {
+                revisions.computeIfAbsent(revision, unused -> new ArrayList<>()).add(version);
+            } else {
                 revisions.clear(); // an incomplete batch is useless
-                return;
             }
-            if (revisions.isEmpty() || revisions.getLast().revision != revision) {
-                revisions.add(new Events(revision));
-            }
-            revisions.getLast().versions.add(version);
-            revisions.getLast().bytes += size;
         }
     }
 
     private final long maxBytes;
-
-    /** Without a gap, oldest first. The first {@link #discarded} elements are empty, and are removed together. */
-    private final List<Events> revisions = new ArrayList<>();
-
-    private int discarded;
+    private final NavigableMap<Long, Events> revisions = new TreeMap<>();
     private long bytes;
 
     /** Creates an empty collection that keeps about {@code maxBytes}. */
@@ -77,21 +60,19 @@ public final class RecentEvents {
             clear();
             return;
         }
-        revisions.addAll(batch.revisions);
-        bytes += batch.bytes;
+        batch.revisions.forEach((revision, versions) -> {
+            long size = versions.stream().mapToLong(RecentEvents::sizeOf).sum();
+            revisions.put(revision, new Events(versions, size));
+            bytes += size;
+        });
         while (bytes > maxBytes) {
-            bytes -= revisions.set(discarded++, DISCARDED).bytes;
-        }
-        if (discarded > revisions.size() / 2) {
-            revisions.subList(0, discarded).clear();
-            discarded = 0;
+            bytes -= revisions.pollFirstEntry().getValue().bytes();
         }
     }
 
     /** Discards all events. Called when the store is replaced. */
     public synchronized void clear() {
         revisions.clear();
-        discarded = 0;
         bytes = 0;
     }
 
@@ -101,14 +82,20 @@ public final class RecentEvents {
      * @param maxEvents after this many events, no further revision is added
      */
     synchronized @Nullable List<StoredVersion> from(long revision, int maxEvents) {
-        long first = revisions.isEmpty() ? -1 : revisions.size() - 1 - (revisions.getLast().revision - revision);
-        if (first < discarded || first >= revisions.size()) {
+        if (!revisions.containsKey(revision)) {
             return null;
         }
         var events = new ArrayList<StoredVersion>();
-        for (int i = (int) first; i < revisions.size() && events.size() < maxEvents; i++) {
-            events.addAll(revisions.get(i).versions);
+        for (Events next : revisions.tailMap(revision, true).values()) {
+            if (events.size() >= maxEvents) {
+                break;
+            }
+            events.addAll(next.versions());
         }
         return events;
+    }
+
+    private static long sizeOf(StoredVersion version) {
+        return OVERHEAD_BYTES + version.key().length + version.stored().length;
     }
 }
