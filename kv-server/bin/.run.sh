@@ -29,8 +29,8 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #                          full load, and many minutes at a hundred writes a second, where compiling costs more than it saves.
 #                          They help only if the archive below was made with them, so RAFTKV_JAVA_OPTS cannot compare them
 #   G1UseConcRefinement, AsyncDeflationInterval
-#                          stop two threads of the JVM from waking 16 times a second in an idle server. With so small a young
-#                          generation, a collection has little to catch up on
+#                          stop two threads of the JVM from waking 16 times a second in an idle server. The work of the first one
+#                          moves into the pauses of the collector
 #   Xlog                   sends the JVM's warnings to the log, except those about its class archive
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 # RocksDB would start a shell to find this out.

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * silent or returns.
  *
  * <p>A host that receives a heartbeat when its own are almost due sends them at once. So the hosts fall into step, and
- * each wakes for a whole round of heartbeats, which costs less than waking for each one.
+ * one wake-up can serve several heartbeats.
  */
 final class Heartbeats implements LoopBody {
 
@@ -99,7 +99,7 @@ final class Heartbeats implements LoopBody {
         }
     }
 
-    /** From half of the interval on. Any sooner, and two hosts could answer each other without a pause. */
+    /** From half of the interval on, so hosts that answer each other beat at most twice as often. */
     private boolean isTimeToBeat(long now) {
         return now + config.heartbeatInterval().toNanos() / 2 >= nextBeat;
     }

@@ -8,8 +8,8 @@ import java.time.Duration;
  *
  * @param clusterId id of the cluster, not 0; also the {@code clusterId} of all its nodes
  * @param self id of this host, which is its id in the shared transport; not 0
- * @param electionTimeout the shortest election timeout of its groups, at least 1 ms. The host sends five heartbeats in
- *     this time to each other host, and wakes the groups of one that is silent for half of it
+ * @param electionTimeout the shortest election timeout of its groups, at least 1 ms. The host sends five to ten
+ *     heartbeats in this time to each other host, and wakes the groups of one that is silent for half of it
  * @param journal the size of the journal at which all logs are forced and it begins anew, and the steps in which it grows
  */
 public record HostConfig(long clusterId, long self, Duration electionTimeout, StorageOptions journal) {
