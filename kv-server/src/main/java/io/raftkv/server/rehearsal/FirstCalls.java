@@ -9,6 +9,7 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.Get;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
 import io.raftkv.client.Watch;
@@ -33,6 +34,7 @@ final class FirstCalls {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             try {
                 makeOnce(client);
+                makeInKeyspace(client, "rehearsal-" + attempt);
                 return true;
             } catch (IOException | RuntimeException failed) {
                 System.err.println("a first call of the rehearsal failed in attempt " + attempt + ": " + failed);
@@ -63,6 +65,13 @@ final class FirstCalls {
         http(server, "GET /metrics", "");
         http(server, "POST /v3/kv/put", "{\"key\":\"a2V5\",\"value\":\"dmFsdWU=\"}");
         http(server, "POST /v3/kv/range", "{\"key\":\"a2V5\"}");
+    }
+
+    private static void makeInKeyspace(KvClient client, String name) throws IOException {
+        client.keyspaces().add(name, Rehearsal.SERVERS, 0);
+        try (var inKeyspace = new KvClient(KvClientConfig.of(client.endpoints()).withKeyspace(name))) {
+            makeOnce(inKeyspace);
+        }
     }
 
     private static void http(Endpoint server, String request, String body) throws IOException {

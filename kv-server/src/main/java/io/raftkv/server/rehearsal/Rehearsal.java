@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  */
 public record Rehearsal(Path directory, Duration load) {
 
-    private static final int SERVERS = 3;
+    static final int SERVERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /**
