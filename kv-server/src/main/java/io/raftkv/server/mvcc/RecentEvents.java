@@ -1,9 +1,9 @@
 package io.raftkv.server.mvcc;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,30 +19,45 @@ public final class RecentEvents {
     private static final long OVERHEAD_BYTES = 120;
 
     /** The events of one revision. */
-    private record Events(List<StoredVersion> versions, long bytes) {}
+    private record Events(long revision, List<StoredVersion> versions) {}
+
+    /** Marks a place whose events have been discarded. */
+    private static final Events DISCARDED = new Events(0, List.of());
+
+    private static final Comparator<Events> BY_REVISION = Comparator.comparingLong(Events::revision);
 
     /** Collects the events of a batch. Not thread-safe. */
     public static final class Batch {
         private final long maxBytes;
-        private final NavigableMap<Long, List<StoredVersion>> revisions = new TreeMap<>();
+        private final List<Events> revisions = new ArrayList<>();
         private long bytes;
 
         private Batch(long maxBytes) {
             this.maxBytes = maxBytes;
         }
 
+        /** Revisions must be added in ascending order. */
         void add(long revision, StoredVersion version) {
             bytes += sizeOf(version);
-            if (bytes <= maxBytes) {
-                revisions.computeIfAbsent(revision, unused -> new ArrayList<>()).add(version);
-            } else {
+            if (bytes > maxBytes) {
                 revisions.clear(); // an incomplete batch is useless
+                return;
             }
+            if (revisions.isEmpty() || revisions.getLast().revision() != revision) {
+                revisions.add(new Events(revision, new ArrayList<>(1)));
+            }
+            revisions.getLast().versions().add(version);
         }
     }
 
     private final long maxBytes;
-    private final NavigableMap<Long, Events> revisions = new TreeMap<>();
+
+    /** In ascending order. A write touches only the ends, whereas a tree would miss the processor's cache at each level. */
+    private final List<Events> revisions = new ArrayList<>();
+
+    /** How many places at the start of the list are discarded. They are removed together. */
+    private int discarded;
+
     private long bytes;
 
     /** Creates an empty collection that keeps about {@code maxBytes}. */
@@ -60,19 +75,23 @@ public final class RecentEvents {
             clear();
             return;
         }
-        batch.revisions.forEach((revision, versions) -> {
-            long size = versions.stream().mapToLong(RecentEvents::sizeOf).sum();
-            revisions.put(revision, new Events(versions, size));
-            bytes += size;
-        });
+        revisions.addAll(batch.revisions);
+        bytes += batch.bytes;
         while (bytes > maxBytes) {
-            bytes -= revisions.pollFirstEntry().getValue().bytes();
+            for (StoredVersion version : revisions.set(discarded++, DISCARDED).versions()) {
+                bytes -= sizeOf(version);
+            }
+        }
+        if (discarded > revisions.size() / 2) {
+            revisions.subList(0, discarded).clear();
+            discarded = 0;
         }
     }
 
     /** Discards all events. Called when the store is replaced. */
     public synchronized void clear() {
         revisions.clear();
+        discarded = 0;
         bytes = 0;
     }
 
@@ -82,11 +101,12 @@ public final class RecentEvents {
      * @param maxEvents after this many events, no further revision is added
      */
     synchronized @Nullable List<StoredVersion> from(long revision, int maxEvents) {
-        if (!revisions.containsKey(revision)) {
+        int first = Collections.binarySearch(revisions, new Events(revision, List.of()), BY_REVISION);
+        if (first < discarded) {
             return null;
         }
         var events = new ArrayList<StoredVersion>();
-        for (Events next : revisions.tailMap(revision, true).values()) {
+        for (Events next : revisions.subList(first, revisions.size())) {
             if (events.size() >= maxEvents) {
                 break;
             }
