@@ -14,6 +14,8 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #                          limit an idle server to less than 200 MiB, so that three of them fit on a small machine; a young
 #                          generation of 32 MiB keeps collections rare and short under load
 #   TrimNativeHeapInterval returns what RocksDB and the compilers have freed to the operating system
+#   ExplicitGCInvokesConcurrent
+#                          lets a server that has become idle shrink its heap without a long pause (HeapReturn)
 #   Xss                    allows each thread to parse the most deeply nested transaction, which needs a quarter of this
 #                          size; unused parts of a stack take no memory
 #   Xmx                    limits the heap: uncommitted entries (64 MiB), the log's cache (16 MiB) and current requests
@@ -40,6 +42,7 @@ if [[ -z "${ROCKSDB_MUSL_LIBC:-}" ]]; then
 fi
 jvm_flags=(
   -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:MaxDirectMemorySize=256m -XX:ReservedCodeCacheSize=64m
+  -XX:+ExplicitGCInvokesConcurrent
   -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled "-Draftkv.native-dir=${cache:+$cache/native}"
   -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200
   -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000

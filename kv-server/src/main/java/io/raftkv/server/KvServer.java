@@ -26,6 +26,7 @@ import io.raftkv.server.observe.Version;
 import io.raftkv.server.observe.VersionPage;
 import io.raftkv.server.store.rocksdb.RocksStore;
 import io.raftkv.server.upkeep.CertificateExpiry;
+import io.raftkv.server.upkeep.HeapReturn;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -97,6 +98,8 @@ public final class KvServer implements AutoCloseable {
     private static KvServer open(ServerConfig config, LongSupplier clock, OpenParts parts) {
         var certificateExpiry = new CertificateExpiry(config);
         parts.repeat("certificate-expiry", Duration.ZERO, Duration.ofDays(1), certificateExpiry::look);
+        parts.repeat(
+                "heap-return", HeapReturn.BETWEEN_LOOKS, HeapReturn.BETWEEN_LOOKS, HeapReturn.ofThisProcess()::look);
         var tokens = Tokens.of(config.auth().tokens());
         var monitoring = new Monitoring(config, parts);
         var peerClient = new PeerClient(config.peerSecurity());
