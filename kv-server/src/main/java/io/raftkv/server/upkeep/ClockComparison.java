@@ -23,7 +23,7 @@ final class ClockComparison {
     private static final double MAX_DRIFT = 0.1;
 
     private static final int FEWEST_MEASUREMENTS = 3;
-    private static final int MOST_MEASUREMENTS = 15;
+    private static final int MOST_MEASUREMENTS = 5;
 
     /** The clocks of a member at one moment. */
     record Reading(long wallMicros, long monotonicNanos) {}

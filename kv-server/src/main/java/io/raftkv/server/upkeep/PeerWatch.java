@@ -30,7 +30,8 @@ public final class PeerWatch implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatch.class);
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
+    /** A usual interval between two scrapes of the metrics. More looks would be much of what an idle server does. */
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(15);
 
     /** The first looks come sooner, so that a new server can soon compare the clocks. */
     private static final Duration BETWEEN_FIRST_LOOKS = Duration.ofSeconds(2);

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * one does no harm. A replica is woken only if what its peers' hosts say about its group changes, or if a host falls
  * silent or returns.
  *
- * <p>A host that receives a heartbeat when its own are almost due sends them at once. So the hosts fall into step, and
- * one wake-up can serve several heartbeats.
+ * <p>What an idle process costs is mostly its wake-ups. So a host whose heartbeats are almost due sends them at once if it
+ * receives one, or if the transport's own group sends a message. The hosts fall into step with each other and with that
+ * group.
  */
 final class Heartbeats implements LoopBody {
 
@@ -36,6 +37,7 @@ final class Heartbeats implements LoopBody {
     private record Heard(long at, List<Idle> idle, Map<Long, Idle> byGroup, boolean isRecent) {}
 
     private final HostConfig config;
+    private final long intervalNanos;
     private final Environment environment;
     private final SharedTransport transport;
     private final Map<Long, Berth> berths;
@@ -49,11 +51,13 @@ final class Heartbeats implements LoopBody {
     /** What this host says, by receiver. Belongs to the loop. */
     private SortedMap<Long, List<Idle>> outgoing = new TreeMap<>();
 
+    private volatile boolean hasReceivers;
     private volatile long nextBeat = Long.MIN_VALUE;
 
     /** @param berths the running replicas, by group; kept up to date by the caller */
     Heartbeats(HostConfig config, Environment environment, SharedTransport transport, Map<Long, Berth> berths) {
         this.config = config;
+        this.intervalNanos = config.heartbeatInterval().toNanos();
         this.environment = environment;
         this.transport = transport;
         this.berths = berths;
@@ -99,9 +103,19 @@ final class Heartbeats implements LoopBody {
         }
     }
 
+    /**
+     * Sends the heartbeats with another message, in the last quarter of the interval. There are many such occasions, so
+     * the heartbeats would otherwise become much more frequent. Any thread may call it.
+     */
+    void joinOtherTraffic() {
+        if (hasReceivers && environment.nanoTime() + intervalNanos / 4 >= nextBeat) {
+            loop.takeTurnAfterwards();
+        }
+    }
+
     /** From half of the interval on, so hosts that answer each other beat at most twice as often. */
     private boolean isTimeToBeat(long now) {
-        return now + config.heartbeatInterval().toNanos() / 2 >= nextBeat;
+        return now + intervalNanos / 2 >= nextBeat;
     }
 
     private synchronized void remember(Freight.Heartbeat heartbeat, long now) {
@@ -133,12 +147,13 @@ final class Heartbeats implements LoopBody {
         if (isOutdated) {
             isOutdated = false;
             outgoing = compose();
+            hasReceivers = !outgoing.isEmpty();
         }
         if (isTimeToBeat(now)) {
-            nextBeat = now + config.heartbeatInterval().toNanos();
+            nextBeat = now + intervalNanos;
             outgoing.forEach((host, idle) -> transport.carry(new Freight.Heartbeat(config.self(), host, idle)));
         }
-        return hearsAny || !outgoing.isEmpty() ? nextBeat : WHEN_WOKEN;
+        return hearsAny || hasReceivers ? nextBeat : WHEN_WOKEN;
     }
 
     /** Returns whether any host is not silent. */
@@ -146,7 +161,7 @@ final class Heartbeats implements LoopBody {
         boolean hearsAny = false;
         for (var entry : List.copyOf(heard.entrySet())) {
             Heard last = entry.getValue();
-            if (last.isRecent() && now - last.at() >= config.electionTimeout().toNanos() / 2) {
+            if (last.isRecent() && now - last.at() >= config.silence().toNanos()) {
                 heard.put(entry.getKey(), new Heard(last.at(), List.of(), Map.of(), false));
                 berths.values().forEach(berth -> berth.heartbeatsChanged(entry.getKey()));
                 update();

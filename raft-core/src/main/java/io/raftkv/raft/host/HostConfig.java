@@ -8,14 +8,14 @@ import java.time.Duration;
  *
  * @param clusterId id of the cluster, not 0; also the {@code clusterId} of all its nodes
  * @param self id of this host, which is its id in the shared transport; not 0
- * @param electionTimeout the shortest election timeout of its groups, at least 1 ms. The host sends five to ten
- *     heartbeats in this time to each other host, and wakes the groups of one that is silent for half of it
+ * @param electionTimeout the shortest election timeout of its groups, at least 1 ms. An idle host sends about three
+ *     heartbeats in this time to each other host, and wakes the groups of one that is silent for 65 % of it
  * @param journal the size of the journal at which all logs are forced and it begins anew, and the steps in which it grows
  */
 public record HostConfig(long clusterId, long self, Duration electionTimeout, StorageOptions journal) {
 
-    /** Few, because they are all that idle groups cost. If they are late, the groups only wake up. */
-    private static final int HEARTBEATS_PER_TIMEOUT = 5;
+    /** Heartbeats are rare, because they are all that idle groups cost. If they are late, the groups only wake up. */
+    private static final int INTERVAL_PERCENT = 35;
 
     /**
      * Checks the values.
@@ -41,8 +41,14 @@ public record HostConfig(long clusterId, long self, Duration electionTimeout, St
         return new HostConfig(clusterId, self, newElectionTimeout, journal);
     }
 
+    /** The longest time between two heartbeats. */
     Duration heartbeatInterval() {
-        return electionTimeout.dividedBy(HEARTBEATS_PER_TIMEOUT);
+        return electionTimeout.multipliedBy(INTERVAL_PERCENT).dividedBy(100);
+    }
+
+    /** Silence is noticed at the next own heartbeat, so a group wakes before its election timeout can end. */
+    Duration silence() {
+        return electionTimeout.minus(heartbeatInterval());
     }
 
     /** This configuration with other sizes of the journal. */

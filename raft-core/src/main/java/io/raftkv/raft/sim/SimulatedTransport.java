@@ -31,6 +31,7 @@ final class SimulatedTransport implements SharedTransport {
     private @Nullable Receiver receiver;
 
     private Consumer<Freight> host = dropped -> {};
+    private Runnable ownMessageListener = () -> {};
 
     SimulatedTransport(long self, SimulatedNetwork network) {
         this.self = self;
@@ -59,6 +60,11 @@ final class SimulatedTransport implements SharedTransport {
     }
 
     @Override
+    public void beforeOwnMessage(Runnable listener) {
+        ownMessageListener = listener;
+    }
+
+    @Override
     public void carry(Freight freight) {
         send(new Parcel.OfFreight(freight));
     }
@@ -72,6 +78,7 @@ final class SimulatedTransport implements SharedTransport {
 
     @Override
     public void send(Message message) {
+        ownMessageListener.run();
         send(new Parcel.OfMessage(message));
     }
 

@@ -40,6 +40,7 @@ public final class GrpcTransport implements SharedTransport {
     private final Peers peers;
     private final FreightCodec codec;
     private volatile @Nullable Consumer<Freight> freightReceiver;
+    private volatile Runnable ownMessageListener = () -> {};
     private final List<Server> servers = new ArrayList<>();
     private volatile @Nullable IncomingStreams streams;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -134,6 +135,7 @@ public final class GrpcTransport implements SharedTransport {
 
     @Override
     public void send(Message message) {
+        ownMessageListener.run();
         carry(codec.of(message));
     }
 
@@ -149,6 +151,11 @@ public final class GrpcTransport implements SharedTransport {
     @Override
     public void onFreight(Consumer<Freight> receiver) {
         freightReceiver = receiver;
+    }
+
+    @Override
+    public void beforeOwnMessage(Runnable listener) {
+        ownMessageListener = listener;
     }
 
     /**

@@ -15,6 +15,14 @@ public interface SharedTransport extends Transport {
      */
     void onFreight(Consumer<Freight> receiver);
 
+    /**
+     * Sets who is told before each message that the transport's own group sends. Freight that is sent at that moment costs
+     * least, because both ends are awake anyway. A transport need not tell anyone.
+     *
+     * @param listener called by any thread; must not block
+     */
+    default void beforeOwnMessage(Runnable listener) {}
+
     /** Sends freight, with the guarantees of {@link Transport#send(io.raftkv.raft.core.Message)}. */
     void carry(Freight freight);
 }

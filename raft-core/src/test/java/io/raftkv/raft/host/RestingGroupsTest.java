@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Link;
+import io.raftkv.raft.sim.Parcel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,8 +60,8 @@ class RestingGroupsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {30, 70, 100, 150})
-    void hostsFallIntoStepAndSendFiveHeartbeatsPerElectionTimeout(int lateMillis) {
+    @ValueSource(ints = {30, 120, 175, 260})
+    void hostsFallIntoStepAndSendAboutThreeHeartbeatsPerElectionTimeout(int lateMillis) {
         var hosts = resting(8, 3, 1);
         hosts.machines.kill(3);
         hosts.simulation.runFor(Duration.ofMillis(lateMillis));
@@ -75,11 +76,31 @@ class RestingGroupsTest {
             fromThird.add(hosts.lastHeard(1, 3));
         }
 
-        assertThat(fromThird).hasSizeBetween(10, 12);
+        assertThat(fromThird).hasSizeBetween(6, 8);
         long middle = fromThird.higher(fromThird.higher(fromThird.first()));
         assertThat(fromSecond)
                 .anyMatch(
                         time -> Math.abs(time - middle) < Duration.ofMillis(10).toNanos());
+    }
+
+    @Test
+    void heartbeatsOfAHostLeaveTogetherWithAMessageOfTheTransportsOwnGroup() {
+        var hosts = resting(9, 3, 1);
+        var ownMessages = new TreeSet<Long>();
+        var heartbeats = new ArrayList<Long>();
+        long leader = hosts.machines.leaders().getFirst();
+        hosts.machines.network().observe((parcel, time) -> {
+            if (parcel.from() == leader) {
+                (parcel instanceof Parcel.OfFreight ? heartbeats : ownMessages).add(hosts.simulation.now());
+            }
+        });
+
+        hosts.runFor(5);
+
+        assertThat(heartbeats).isNotEmpty().allMatch(time -> {
+            Long before = ownMessages.floor(time);
+            return before != null && time - before < Duration.ofMillis(5).toNanos();
+        });
     }
 
     @Test
