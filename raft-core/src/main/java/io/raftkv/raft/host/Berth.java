@@ -39,6 +39,7 @@ final class Berth implements Host, Transport {
             Map<Long, Berth> berths,
             Heartbeats heartbeats,
             GroupCommit groupCommit,
+            BatchTimes batchTimes,
             Consumer<Throwable> onFailure) {}
 
     private final Replica replica;
@@ -150,6 +151,11 @@ final class Berth implements Host, Transport {
     @Override
     public void commit(Journal.Batch batch, Runnable whenDurable) {
         shared.groupCommit().commit(this, batch, whenDurable);
+    }
+
+    @Override
+    public long nextBatchTime(long now, long maxWaitNanos) {
+        return shared.batchTimes().next(replica.group(), now, maxWaitNanos);
     }
 
     @Override

@@ -71,6 +71,7 @@ public final class RaftHost implements AutoCloseable {
                 berths,
                 new Heartbeats(config, environment, transport, berths),
                 new GroupCommit(journal, environment, this::fail),
+                new BatchTimes(config),
                 this::fail);
     }
 
@@ -100,6 +101,7 @@ public final class RaftHost implements AutoCloseable {
         host.shared.groupCommit().start();
         host.shared.heartbeats().loop().start();
         transport.onFreight(host::receive);
+        transport.beforeOwnMessage(host.shared.heartbeats()::joinOtherTraffic);
         return host;
     }
 
@@ -214,6 +216,7 @@ public final class RaftHost implements AutoCloseable {
             return;
         }
         shared.transport().onFreight(dropped -> {});
+        shared.transport().beforeOwnMessage(() -> {});
         shared.heartbeats().loop().close();
         try {
             shared.groupCommit().close();

@@ -91,6 +91,11 @@ final class ClientRequests<R> {
         return proposals.size();
     }
 
+    /** The number of proposals that have not been passed to the core. */
+    int readyProposals() {
+        return proposals.held();
+    }
+
     RaftException overloaded() {
         return new RaftException.Overloaded(
                 "more than " + config.maxPendingRequests() + " requests are waiting on this server; try again later");
@@ -144,7 +149,7 @@ final class ClientRequests<R> {
     /**
      * Passes the waiting requests to the core if there is a leader.
      *
-     * @param maxBytes approximate limit for the bytes of proposals passed on by this call
+     * @param maxBytes approximate limit for the bytes of proposals passed on by this call; 0 lets them wait
      * @return whether more proposals may be ready
      */
     boolean submit(long now, long maxBytes) {
@@ -160,7 +165,7 @@ final class ClientRequests<R> {
             step.accept(new Input.ReadRequested(reads.ask(now)));
         }
         changes.submit(proposals::nextNumber, step);
-        return !ready.isEmpty() && proposals.areHeld();
+        return !ready.isEmpty() && proposals.held() > 0;
     }
 
     /** Passes the core's answers on to the waiting requests. */

@@ -11,9 +11,7 @@ import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -24,8 +22,6 @@ import java.util.function.Consumer;
  * entries to the {@link Applier}, and snapshot work to the {@link SnapshotLoop}.
  */
 final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLoop.Listener {
-
-    private static final int MAX_WAITING_MESSAGES = 16 * 1024;
 
     /**
      * How many of the largest AppendEntries one force of the disk covers: together 4 MiB, which a slow disk writes
@@ -52,17 +48,11 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final Participation participation;
     private final Loop loop;
     private final Rest rest;
-
-    /**
-     * From peers. Bounded; messages that do not fit are dropped. Separate from client requests, so that a flood of them
-     * cannot crowd out the responses that a leader needs from its majority.
-     */
-    private final ArrayBlockingQueue<Message> messages = new ArrayBlockingQueue<>(MAX_WAITING_MESSAGES);
+    private final Gathering gathering;
+    private final Inbox inbox;
 
     /** From this node's other loops. Bounded by the work that this loop has given them. */
     private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
-
-    private final List<Message> drainedMessages = new ArrayList<>();
 
     /** The highest commit index that the core has reported. Entries up to here may be applied. */
     private long commitIndex;
@@ -101,6 +91,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         this.core = new ObservedCore(raft, environment.observer(), now);
         this.loop = environment.newLoop("raft-consensus", new FailStop(this, onFailure));
         this.rest = new Rest(environment.host(), raft, core, now);
+        this.gathering = new Gathering(environment.host(), raft);
+        this.inbox = new Inbox(gathering);
         this.maxBytesPerForce = APPENDS_PER_FORCE * config.raft().windows().maxAppendBytes();
         this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
         this.writer = new LogWriter(storage, maxBytesPerForce, environment, raft.self(), this, metrics, onFailure);
@@ -138,7 +130,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 changed -> metrics.observePeers(changed, this::status, environment::nanoTime));
         metrics.observe(this::status);
         metrics.pendingProposals(requests::pendingProposals);
-        metrics.queue("messages", messages::size);
+        metrics.queue("messages", inbox::waiting);
         metrics.queue("requests", requests::waiting);
         metrics.queue("writes", writer::waiting);
         metrics.queue("batches", applier::waiting);
@@ -153,10 +145,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         // The connections of a host often bring several messages for a group at once, which then share a turn.
         Runnable onMessage = environment.host() == null ? loop::takeTurn : loop::takeTurnAfterwards;
         participation.start(new Transport.Receiver() {
-            // Drops the message if the queue is full, as a network would.
             @Override
             public void receive(Message message) {
-                if (messages.offer(message)) {
+                if (inbox.offer(message)) {
                     onMessage.run();
                 }
             }
@@ -295,17 +286,15 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
             completion.run();
         }
-        messages.drainTo(drainedMessages);
-        for (Message message : drainedMessages) {
-            stepFromPeer(message, now);
-        }
-        drainedMessages.clear();
+        Consumer<Message> fromPeer = message -> stepFromPeer(message, now);
+        inbox.deliver(fromPeer);
         requests.takeArrivals(now, space);
+        boolean gathers = inbox.gathers(now, requests.readyProposals(), fromPeer);
         if (!participation.hasBegun()) {
             requests.expire(now);
             return Math.min(participation.remind(now), requests.nextDeadline());
         }
-        boolean isBusy = requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
+        boolean isBusy = gathers || requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
         boolean rests = rest.begins(now, isBusy);
         writer.watchSpace(!rests);
         if (!rests && now >= raft.nextDeadline()) {
@@ -325,7 +314,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             }
         }
         requests.expire(now);
-        while (requests.submit(now, maxBytesPerForce)) {
+        while (requests.submit(now, gathers ? 0 : maxBytesPerForce)) {
             replicate(now);
         }
         replicate(now);
@@ -333,8 +322,10 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         participation.observe(raft.log().configuration(), raft.log().commitIndex());
         status = RaftStatus.of(raft, applier.appliedIndex());
         lag.observe(status.commitIndex(), status.appliedIndex(), now);
+        gathering.observe(now);
 
-        return rests ? WHEN_WOKEN : Math.min(raft.nextDeadline(), requests.nextDeadline());
+        long deadline = Math.min(raft.nextDeadline(), Math.min(requests.nextDeadline(), gathering.deadline()));
+        return rests ? WHEN_WOKEN : deadline;
     }
 
     private void stepFromPeer(Message message, long now) {

@@ -36,10 +36,20 @@ public interface Host {
     /** Runs {@code whenDurable} when this batch and all earlier ones of this node survive a power loss. */
     void commit(Journal.Batch batch, Runnable whenDurable);
 
+    /**
+     * When this leader should append the proposals that it would like to gather, in nanoseconds of its clock. That is
+     * {@code now} unless many leaders of this host ask.
+     *
+     * @param maxWaitNanos positive
+     */
+    default long nextBatchTime(long now, long maxWaitNanos) {
+        return now;
+    }
+
     /** Sets what the host's heartbeats say about this node; null while it has work to do. */
     void announce(@Nullable Idle idle);
 
-    /** The last heartbeat of a peer's host; null if that host has been silent for half an election timeout. */
+    /** The last heartbeat of a peer's host; null if that host has been silent for most of an election timeout. */
     @Nullable
     Heartbeat recentHeartbeat(long peer);
 

@@ -104,9 +104,9 @@ final class PendingProposals<R> {
         return proposals;
     }
 
-    /** Whether any proposals wait for a leader. */
-    boolean areHeld() {
-        return !held.isEmpty();
+    /** How many proposals wait for a leader. */
+    int held() {
+        return held.size();
     }
 
     /**

@@ -1,0 +1,42 @@
+package io.raftkv.raft.host;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * The times at which the leaders of a host append the proposals that they have gathered. They are common times, so the
+ * batches of many groups share their wake-ups, packets and forces. Thread-safe.
+ */
+final class BatchTimes {
+
+    /** The queues of fewer groups form batches by themselves. */
+    private static final int CROWD = 8;
+
+    private final long phase;
+    private final long windowNanos;
+
+    /** The groups that have asked in this window. */
+    private final Set<Long> groups = new HashSet<>();
+
+    private long window = Long.MIN_VALUE;
+    private boolean wasCrowded;
+
+    BatchTimes(HostConfig config) {
+        this.windowNanos = config.electionTimeout().toNanos();
+        // Hosts that share a clock then append at different times.
+        this.phase = Math.floorMod(config.self() * 0x9E3779B97F4A7C15L, windowNanos);
+    }
+
+    /** See {@link io.raftkv.raft.node.Host#nextBatchTime}. Periods are powers of two, so each is a multiple of the shorter ones. */
+    synchronized long next(long group, long now, long maxWaitNanos) {
+        long current = Math.floorDiv(now, windowNanos);
+        if (current > window) {
+            wasCrowded = current == window + 1 && groups.size() >= CROWD;
+            window = current;
+            groups.clear();
+        }
+        groups.add(group);
+        long period = Long.highestOneBit(maxWaitNanos);
+        return wasCrowded ? now + period - Math.floorMod(now + phase, period) : now;
+    }
+}

@@ -1,0 +1,111 @@
+package io.raftkv.raft.node;
+
+import io.raftkv.raft.core.Raft;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how long a leader on an overloaded {@link Host} gathers proposals before it appends them. For the core, that is
+ * only a slow network.
+ *
+ * <p>A single group forms large batches by itself, because its requests queue up. If the load is spread over many groups,
+ * they queue in the threads and connections that the groups share, and each pays for its own messages and writes. So a
+ * leader measures how much longer its commits take than its fastest one, which is the time spent in those queues. It
+ * gathers for a multiple of that time, at most a third of the election timeout, and so moves the queue to where it forms
+ * batches.
+ *
+ * <p>A proposal does not wait if it is alone, the previous one was too, and that one is committed. So a single client that
+ * waits for each answer is not delayed.
+ */
+final class Gathering {
+
+    /** How many times the time in queues a leader may gather. With half as much, batches stay small; with twice, processors idle. */
+    private static final int FACTOR = 10;
+
+    /** A larger batch would save little more. */
+    private static final int FULL_PROPOSALS = 128;
+
+    private static final long FULL_BYTES = 256 << 10;
+
+    /** A shorter wait costs more for its timer than it saves. */
+    private static final long SHORTEST_NANOS = 8_000_000;
+
+    private static final long NEVER = LoopBody.WHEN_WOKEN;
+
+    /** Without a host, nothing is gathered. */
+    private final @Nullable Host host;
+
+    private final Raft raft;
+
+    /** The entry whose commit is being timed, or 0, and when it was appended. */
+    private long timedIndex;
+
+    private long timedSince;
+
+    private long fastestNanos = Long.MAX_VALUE;
+
+    /** A moving average of the time by which commits were slower than the fastest. */
+    private long queuedNanos;
+
+    private int lastBatch;
+    private long endsAt = NEVER;
+
+    Gathering(@Nullable Host host, Raft raft) {
+        this.host = host;
+        this.raft = raft;
+    }
+
+    /** Whether this node could gather proposals now. */
+    boolean isPossible() {
+        return host != null && raft.isLeader() && !raft.isHandingOver() && wantedNanos() >= SHORTEST_NANOS;
+    }
+
+    private long wantedNanos() {
+        return Math.min(FACTOR * queuedNanos, raft.config().electionTimeout().toNanos() / 3);
+    }
+
+    /** Whether the proposals that are ready should wait for more. If not, the caller must append them. */
+    boolean goesOn(long now, int proposals, long bytes) {
+        if (host == null || proposals == 0) {
+            endsAt = NEVER;
+            return false;
+        }
+        boolean hasCompany = proposals > 1
+                || lastBatch > 1
+                || raft.log().commitIndex() < raft.log().lastIndex();
+        boolean mayWait = isPossible() && hasCompany && proposals < FULL_PROPOSALS && bytes < FULL_BYTES;
+        if (mayWait && endsAt == NEVER) {
+            endsAt = host.nextBatchTime(now, wantedNanos());
+        }
+        if (mayWait && now < endsAt) {
+            return true;
+        }
+        lastBatch = proposals;
+        endsAt = NEVER;
+        return false;
+    }
+
+    /** When the loop must run to append what is gathered. */
+    long deadline() {
+        return endsAt;
+    }
+
+    /** Times the commits. Must be called at the end of each turn. */
+    void observe(long now) {
+        if (host == null || !raft.isLeader()) {
+            timedIndex = 0;
+            fastestNanos = Long.MAX_VALUE;
+            queuedNanos = 0;
+            return;
+        }
+        if (timedIndex != 0 && raft.log().commitIndex() >= timedIndex) {
+            long took = now - timedSince;
+            fastestNanos = Math.min(fastestNanos, took);
+            queuedNanos += (took - fastestNanos - queuedNanos) / 4;
+            timedIndex = 0;
+        }
+        if (timedIndex == 0 && raft.log().commitIndex() < raft.log().lastIndex()) {
+            timedIndex = raft.log().lastIndex();
+            timedSince = now;
+        }
+    }
+}
