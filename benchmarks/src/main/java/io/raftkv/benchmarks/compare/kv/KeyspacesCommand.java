@@ -20,8 +20,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,6 +45,9 @@ public final class KeyspacesCommand implements Callable<Integer> {
     /** Requests per second at each replica of a keyspace that must leave room for its neighbors. */
     private static final int RATE = 200;
 
+    /** Clients begin all at once, which forms one large batch. So the start of each load does not count. */
+    private static final Duration RAMP = Duration.ofSeconds(2);
+
     private static final String MANY = KEYSPACES + " keyspaces";
     private static final String ONE = "1 keyspace";
     private static final String CONCURRENCY = "clients";
@@ -60,7 +65,7 @@ public final class KeyspacesCommand implements Callable<Integer> {
      */
     private record Plan(int rounds, Duration warmUp, Duration duration, Duration settle) {
         static final Plan QUICK = new Plan(1, Duration.ofSeconds(20), Duration.ofSeconds(8), Duration.ofSeconds(15));
-        static final Plan FULL = new Plan(3, Duration.ofSeconds(150), Duration.ofSeconds(10), Duration.ofSeconds(30));
+        static final Plan FULL = new Plan(3, Duration.ofSeconds(150), Duration.ofSeconds(20), Duration.ofSeconds(30));
 
         Plan rounds(int newRounds) {
             return new Plan(newRounds, warmUp, duration, settle);
@@ -177,13 +182,25 @@ public final class KeyspacesCommand implements Callable<Integer> {
                 measure(plan, servers, one, ONE, of, round);
             }
         }
+        say(String.format(
+                Locale.ROOT,
+                "The highest rate of %s is %.0f %% of the highest rate of one.",
+                MANY,
+                100 * highestRate(MANY) / highestRate(ONE)));
+    }
+
+    private double highestRate(String contender) {
+        return PUTS.stream()
+                .mapToDouble(of -> samples.median(contender, of, Metric.THROUGHPUT))
+                .max()
+                .orElseThrow();
     }
 
     private void measureBeside(Plan plan, Servers servers, ClosedLoop single, ClosedLoop neighbor, Case of)
             throws InterruptedException, ExecutionException {
         try (var beside = Executors.newSingleThreadExecutor()) {
-            var busy = beside.submit(() ->
-                    neighbor.run(Workload.PUT, PUTS.getFirst().concurrency(), Duration.ofSeconds(2), plan.duration()));
+            var busy = beside.submit(
+                    () -> neighbor.run(Workload.PUT, PUTS.getFirst().concurrency(), RAMP, plan.duration()));
             measure(plan, servers, single, MANY, of, 1);
             say(String.format(
                     Locale.ROOT,
@@ -195,10 +212,10 @@ public final class KeyspacesCommand implements Callable<Integer> {
 
     private void measure(Plan plan, Servers servers, ClosedLoop load, String contender, Case of, int round)
             throws InterruptedException {
-        load.run(Workload.PUT, of.concurrency(), Duration.ZERO, Duration.ofSeconds(1));
-        var before = servers.use();
-        var measured = load.run(Workload.PUT, of.concurrency(), Duration.ZERO, plan.duration());
-        var sample = new Sample(contender, of, round, measured, servers.use().since(before));
+        var before = CompletableFuture.supplyAsync(
+                servers::use, CompletableFuture.delayedExecutor(RAMP.toMillis(), TimeUnit.MILLISECONDS));
+        var measured = load.run(Workload.PUT, of.concurrency(), RAMP, plan.duration());
+        var sample = new Sample(contender, of, round, measured, servers.use().since(before.join()));
         samples.add(sample);
         System.err.println(sample.progress(plan.rounds(), CONCURRENCY));
     }
