@@ -64,7 +64,7 @@ public final class RateLimit implements AutoCloseable {
     /**
      * A request that waits for a token.
      *
-     * @param refuse null for a request on a stream, which goes to the end of the queue instead
+     * @param refuse null for a request on a stream, which keeps its place instead
      */
     private record Waiter(
             ServerCall<?, ?> call, Runnable admit, @Nullable Runnable refuse, long deadline) {}
@@ -196,25 +196,29 @@ public final class RateLimit implements AutoCloseable {
 
     /** Decides about the waiters at the head of the queue, and returns when to do so again. */
     private synchronized long collect(long now, List<Runnable> due) {
-        for (var first = queue.peek(); first != null; first = queue.peek()) {
-            var refuse = first.refuse();
-            if (first.call().isCancelled()) {
+        for (var each = queue.iterator(); each.hasNext(); ) {
+            var waiter = each.next();
+            var refuse = waiter.refuse();
+            if (waiter.call().isCancelled()) {
                 // Nobody waits for it any more.
             } else if (takeToken(now)) {
-                due.add(first.admit());
-            } else if (now < first.deadline()) {
-                long tokenAt = now + (long) Math.ceil((1 - tokens) * NANOS_PER_SECOND / rate);
-                return Math.max(now + TICK_NANOS, Math.min(tokenAt, first.deadline()));
+                due.add(waiter.admit());
+            } else if (now < waiter.deadline()) {
+                return Math.max(now + TICK_NANOS, Math.min(nextToken(now), waiter.deadline()));
             } else if (refuse == null) {
-                queue.add(new Waiter(first.call(), first.admit(), null, now + MAX_WAIT.toNanos()));
+                continue;
             } else {
                 refused.increment();
                 due.add(refuse);
             }
-            queue.remove();
+            each.remove();
             waitingCalls -= refuse == null ? 0 : 1;
         }
-        return LoopBody.WHEN_WOKEN;
+        return queue.isEmpty() ? LoopBody.WHEN_WOKEN : Math.max(now + TICK_NANOS, nextToken(now));
+    }
+
+    private long nextToken(long now) {
+        return now + (long) Math.ceil((1 - tokens) * NANOS_PER_SECOND / rate);
     }
 
     /** Removes the meters. The owner must end the calls that still wait. */

@@ -60,6 +60,10 @@ final class ClockComparison {
 
     /** Updates the results, and logs a difference that is too large when it begins. */
     void add(Measurement now) {
+        if (!latest.isEmpty()
+                && now.peer().monotonicNanos() < latest.getLast().peer().monotonicNanos()) {
+            forget(); // its machine has restarted between two measurements
+        }
         latest.addLast(now);
         if (latest.size() > MOST_MEASUREMENTS) {
             latest.removeFirst();

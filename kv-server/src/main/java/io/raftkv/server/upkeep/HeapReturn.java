@@ -4,13 +4,14 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /**
  * Returns the heap that a load has left behind to the operating system. The collector shrinks the heap only when it runs, so
  * an idle server would keep it all. The JVM's own periodic collection would instead cost an idle server time forever.
  *
- * <p>Does nothing unless the JVM runs with {@code -XX:+ExplicitGCInvokesConcurrent}, as the start script asks, because a
- * collection would then stop the server. One thread must call {@link #look}.
+ * <p>Does nothing unless the JVM runs with G1 and {@code -XX:+ExplicitGCInvokesConcurrent}, as the start script asks. The
+ * collection would otherwise pause the server. One thread must call {@link #look}.
  */
 public final class HeapReturn {
 
@@ -77,8 +78,8 @@ public final class HeapReturn {
         @Override
         public void shrink() {
             var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-            if (!Boolean.parseBoolean(
-                    jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue())) {
+            if (!Stream.of("UseG1GC", "ExplicitGCInvokesConcurrent")
+                    .allMatch(flag -> Boolean.parseBoolean(jvm.getVMOption(flag).getValue()))) {
                 return;
             }
             String least = jvm.getVMOption(LEAST_FREE).getValue();

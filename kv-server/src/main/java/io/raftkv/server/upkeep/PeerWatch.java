@@ -63,7 +63,7 @@ public final class PeerWatch implements Runnable {
         this.registry = registry;
     }
 
-    /** Measures every few seconds until the thread is interrupted, and then closes the connections. */
+    /** Measures regularly until the thread is interrupted, and then closes the connections. */
     @Override
     public void run() {
         try {

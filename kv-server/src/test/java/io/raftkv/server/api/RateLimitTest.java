@@ -138,6 +138,23 @@ class RateLimitTest {
     }
 
     @Test
+    void streamKeepsItsTurnAmongMoreCallsThanTheRateAdmits() {
+        var stream = new Call<>(WatchGrpc.getWatchMethod());
+        Runnable flood = () -> stream.flood(WatchRequest.getDefaultInstance());
+        limit.setRate(2);
+        letPass(2_000, () -> puts(5));
+        flood.run();
+        int before = stream.read;
+
+        letPass(10_000, () -> {
+            puts(5);
+            flood.run();
+        });
+
+        assertThat(stream.read - before).isGreaterThanOrEqualTo(6);
+    }
+
+    @Test
     void streamFromBeforeTheLimitIsSlowedDownAndNeverEnded() {
         var stream = new Call<>(WatchGrpc.getWatchMethod());
         Runnable flood = () -> stream.flood(WatchRequest.getDefaultInstance());

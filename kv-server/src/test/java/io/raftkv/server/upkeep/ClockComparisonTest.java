@@ -56,6 +56,16 @@ class ClockComparisonTest {
         assertThat(clocks.drift()).isNaN();
     }
 
+    @Test
+    void aMachineThatRestartsBetweenTwoMeasurementsHasNoDrift() {
+        for (long time = 0; time < 150_000; time += 15_000) {
+            var peer = new Reading(at(time).wallMicros(), at(time % 75_000).monotonicNanos());
+            clocks.add(new Measurement(at(time), peer, at(time + 1)));
+        }
+
+        assertThat(lines()).isEmpty();
+    }
+
     /** Without those of the servers of other tests. */
     private List<String> lines() {
         return logged.lines().stream()

@@ -61,7 +61,7 @@ final class Heartbeats implements LoopBody {
         this.environment = environment;
         this.transport = transport;
         this.berths = berths;
-        // Named like the consensus loops, to share their threads: if those are stuck, this host must fall silent.
+        // Named like the consensus loops, to share their threads.
         this.loop = environment.newLoop("raft-consensus", this);
     }
 
@@ -143,7 +143,7 @@ final class Heartbeats implements LoopBody {
 
     @Override
     public long run(long now) {
-        boolean hearsAny = noticeSilence(now);
+        long nextSilence = noticeSilence(now);
         if (isOutdated) {
             isOutdated = false;
             outgoing = compose();
@@ -153,23 +153,24 @@ final class Heartbeats implements LoopBody {
             nextBeat = now + intervalNanos;
             outgoing.forEach((host, idle) -> transport.carry(new Freight.Heartbeat(config.self(), host, idle)));
         }
-        return hearsAny || hasReceivers ? nextBeat : WHEN_WOKEN;
+        return Math.min(nextSilence, hasReceivers ? nextBeat : WHEN_WOKEN);
     }
 
-    /** Returns whether any host is not silent. */
-    private synchronized boolean noticeSilence(long now) {
-        boolean hearsAny = false;
+    /** Returns when the next host would be silent. */
+    private synchronized long noticeSilence(long now) {
+        long next = WHEN_WOKEN;
         for (var entry : List.copyOf(heard.entrySet())) {
             Heard last = entry.getValue();
-            if (last.isRecent() && now - last.at() >= config.silence().toNanos()) {
+            long silentAt = last.at() + config.silence().toNanos();
+            if (last.isRecent() && now >= silentAt) {
                 heard.put(entry.getKey(), new Heard(last.at(), List.of(), Map.of(), false));
                 berths.values().forEach(berth -> berth.heartbeatsChanged(entry.getKey()));
                 update();
-            } else {
-                hearsAny |= last.isRecent();
+            } else if (last.isRecent()) {
+                next = Math.min(next, silentAt);
             }
         }
-        return hearsAny;
+        return next;
     }
 
     private SortedMap<Long, List<Idle>> compose() {

@@ -46,7 +46,7 @@ public record HostConfig(long clusterId, long self, Duration electionTimeout, St
         return electionTimeout.multipliedBy(INTERVAL_PERCENT).dividedBy(100);
     }
 
-    /** Silence is noticed at the next own heartbeat, so a group wakes before its election timeout can end. */
+    /** Leaves a group that wakes the rest of its election timeout to reach its peers itself. */
     Duration silence() {
         return electionTimeout.minus(heartbeatInterval());
     }

@@ -71,7 +71,7 @@ public final class RaftHost implements AutoCloseable {
                 berths,
                 new Heartbeats(config, environment, transport, berths),
                 new GroupCommit(journal, environment, this::fail),
-                new BatchTimes(config),
+                new BatchTimes(config, environment::processorLoad),
                 this::fail);
     }
 

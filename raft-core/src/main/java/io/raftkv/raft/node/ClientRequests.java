@@ -96,6 +96,11 @@ final class ClientRequests<R> {
         return proposals.held();
     }
 
+    /** The size of the proposals that are not committed yet. */
+    long proposedBytes() {
+        return proposals.bytes();
+    }
+
     RaftException overloaded() {
         return new RaftException.Overloaded(
                 "more than " + config.maxPendingRequests() + " requests are waiting on this server; try again later");

@@ -92,7 +92,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         this.loop = environment.newLoop("raft-consensus", new FailStop(this, onFailure));
         this.rest = new Rest(environment.host(), raft, core, now);
         this.gathering = new Gathering(environment.host(), raft);
-        this.inbox = new Inbox(gathering);
+        this.inbox = new Inbox(gathering, this::stepFromPeer);
         this.maxBytesPerForce = APPENDS_PER_FORCE * config.raft().windows().maxAppendBytes();
         this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
         this.writer = new LogWriter(storage, maxBytesPerForce, environment, raft.self(), this, metrics, onFailure);
@@ -286,15 +286,14 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
             completion.run();
         }
-        Consumer<Message> fromPeer = message -> stepFromPeer(message, now);
-        inbox.deliver(fromPeer);
+        inbox.deliver(now);
         requests.takeArrivals(now, space);
-        boolean gathers = inbox.gathers(now, requests.readyProposals(), fromPeer);
         if (!participation.hasBegun()) {
             requests.expire(now);
             return Math.min(participation.remind(now), requests.nextDeadline());
         }
-        boolean isBusy = gathers || requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
+        boolean isBusy =
+                inbox.hasGathered() || requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
         boolean rests = rest.begins(now, isBusy);
         writer.watchSpace(!rests);
         if (!rests && now >= raft.nextDeadline()) {
@@ -303,6 +302,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         if (!rests && space.isTimeToHandOver(now, raft.isLeader())) {
             step(new Input.TransferRequested(0));
         }
+        // After a transfer has begun, the core refuses the gathered proposals, so they can go to the next leader.
+        boolean gathers = inbox.gathers(now, requests);
         switch (leadership.observe()) {
             case SAME -> {}
             case FOUND -> requests.retryRefused();

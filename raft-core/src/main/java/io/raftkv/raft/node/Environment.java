@@ -24,6 +24,14 @@ public interface Environment {
         return Duration.ZERO;
     }
 
+    /**
+     * The share of the processors' time that all programs have used lately, from 0 to 1; by default 0. A host asks about
+     * once per election timeout, and only while it has many busy leaders. Any thread may call it.
+     */
+    default double processorLoad() {
+        return 0;
+    }
+
     /** A source of random numbers; used by one thread. */
     RandomGenerator random();
 

@@ -38,7 +38,7 @@ public interface Host {
 
     /**
      * When this leader should append the proposals that it would like to gather, in nanoseconds of its clock. That is
-     * {@code now} unless many leaders of this host ask.
+     * {@code now} unless many leaders of this host ask, and its processors are busy.
      *
      * @param maxWaitNanos positive
      */

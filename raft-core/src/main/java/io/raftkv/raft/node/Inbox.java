@@ -6,7 +6,7 @@ import io.raftkv.raft.core.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The messages from peers that wait for the consensus loop. They are separate from client requests, so that a flood of
@@ -19,6 +19,7 @@ final class Inbox {
     private final ArrayBlockingQueue<Message> messages = new ArrayBlockingQueue<>(MAX_WAITING_MESSAGES);
     private final List<Message> drained = new ArrayList<>();
     private final Gathering gathering;
+    private final ObjLongConsumer<Message> step;
 
     /** Forwarded proposals that wait for the next batch. {@link Gathering} bounds them. */
     private final List<Message> gathered = new ArrayList<>();
@@ -26,7 +27,9 @@ final class Inbox {
     private int gatheredProposals;
     private long gatheredBytes;
 
-    Inbox(Gathering gathering) {
+    /** Passes the messages to {@code step}, with the time of the turn. */
+    Inbox(Gathering gathering, ObjLongConsumer<Message> step) {
+        this.step = step;
         this.gathering = gathering;
     }
 
@@ -40,9 +43,13 @@ final class Inbox {
         return messages.size();
     }
 
+    boolean hasGathered() {
+        return !gathered.isEmpty();
+    }
+
     /** Passes the waiting messages on, except for proposals that may be gathered. */
-    void deliver(Consumer<Message> step) {
-        boolean gathers = gathering.isPossible() || !gathered.isEmpty();
+    void deliver(long now) {
+        boolean gathers = gathering.isPossible() || hasGathered();
         messages.drainTo(drained);
         for (Message message : drained) {
             // Changes are numbered together with proposals, and must not overtake them.
@@ -53,7 +60,7 @@ final class Inbox {
                         : 1;
                 gatheredBytes += message.payloadBytes();
             } else {
-                step.accept(message);
+                step.accept(message, now);
             }
         }
         drained.clear();
@@ -62,14 +69,16 @@ final class Inbox {
     /**
      * Passes the gathered proposals on, unless they should wait for more.
      *
-     * @param ownProposals how many proposals of this server's own clients are ready
-     * @return whether they go on waiting, and those of this server's clients should, too
+     * @param own the requests of this server's own clients
+     * @return whether they go on waiting, and the own proposals should, too
      */
-    boolean gathers(long now, int ownProposals, Consumer<Message> step) {
-        if (gathering.goesOn(now, gatheredProposals + ownProposals, gatheredBytes)) {
+    boolean gathers(long now, ClientRequests<?> own) {
+        if (gathering.goesOn(now, gatheredProposals + own.readyProposals(), gatheredBytes + own.proposedBytes())) {
             return true;
         }
-        gathered.forEach(step);
+        for (Message message : gathered) {
+            step.accept(message, now);
+        }
         gathered.clear();
         gatheredProposals = 0;
         gatheredBytes = 0;

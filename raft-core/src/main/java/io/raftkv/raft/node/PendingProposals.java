@@ -28,7 +28,7 @@ final class PendingProposals<R> {
     /** Proposals that may be in a leader's log, by number, which is the order in which they were sent. */
     private final Map<Long, Pending<R>> handed = new LinkedHashMap<>();
 
-    /** Proposals that wait for a leader and have certainly had no effect. */
+    /** Proposals that wait for a leader or its next batch, and have certainly had no effect. */
     private final List<Pending<R>> held = new ArrayList<>();
 
     /** Total size of all payloads. */
@@ -104,7 +104,7 @@ final class PendingProposals<R> {
         return proposals;
     }
 
-    /** How many proposals wait for a leader. */
+    /** How many proposals wait for {@link #takeHeld}. */
     int held() {
         return held.size();
     }

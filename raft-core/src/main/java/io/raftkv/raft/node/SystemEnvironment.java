@@ -1,7 +1,9 @@
 package io.raftkv.raft.node;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
+import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -84,6 +86,14 @@ public final class SystemEnvironment implements Environment {
     @Override
     public Duration headStart() {
         return headStart;
+    }
+
+    /** {@inheritDoc} In a container, it refers to the container's limit. 0 if the JVM cannot tell. */
+    @Override
+    public double processorLoad() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                ? Math.max(0, system.getCpuLoad())
+                : 0;
     }
 
     @Override

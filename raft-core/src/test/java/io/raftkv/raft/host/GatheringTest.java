@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Slow disks stand in for an overload here. Host 1 leads all groups. */
+/** Simulated work takes no time, so slow disks stand in for the queues of an overloaded host. Host 1 leads all groups. */
 class GatheringTest {
     private static final int MANY = 10;
     private static final Duration SLOW_FORCE = Duration.ofMillis(30);
@@ -38,6 +38,7 @@ class GatheringTest {
     }
 
     private void overload() {
+        hosts.processorLoad = 1;
         hosts.machines.ids().forEach(id -> hosts.machines.disk(id).slowDown(SLOW_FORCE));
     }
 
@@ -84,8 +85,46 @@ class GatheringTest {
     @Test
     void hostThatKeepsUpDelaysNoWrite() {
         start(2, MANY);
+        hosts.processorLoad = 1;
 
         assertThat(entriesPerMessage()).isBetween(1.0, 1.1);
+    }
+
+    @Test
+    void hostWithSlowDisksAndIdleProcessorsDelaysNoWrite() {
+        start(5, MANY);
+        overload();
+        hosts.processorLoad = 0.5;
+
+        assertThat(entriesPerMessage()).isBetween(1.0, 1.1);
+    }
+
+    /** The target is left out: it gives up its writes if the refusal does not arrive together with TimeoutNow. */
+    @Test
+    void transferOfTheLeadershipTakesGatheredWritesToTheNextLeader() {
+        start(6, MANY);
+        overload();
+        write(hosts.groups, 100);
+        long group = hosts.groups.getFirst();
+        var log = hosts.node(group, 1).raft().log();
+        for (long before = log.lastIndex(); log.lastIndex() == before; ) {
+            write(hosts.groups, 1);
+        }
+        hosts.simulation.runFor(SLOW_FORCE.multipliedBy(3));
+        var gathered = List.of(hosts.add(group, 1, 1), hosts.add(group, 3, 1));
+        hosts.simulation.runFor(Duration.ofMillis(5));
+        assertThat(log.commitIndex()).as("nothing was appended").isEqualTo(log.lastIndex());
+
+        transferAll();
+
+        assertThat(gathered.stream().map(hosts::await)).doesNotContainNull();
+        assertThat(hosts.leaderOf(group, 3)).isEqualTo(2);
+    }
+
+    private void transferAll() {
+        for (long group : hosts.groups) {
+            var unused = hosts.node(group, 1).transferLeadership(Hosts.serverOn(2));
+        }
     }
 
     @Test
@@ -129,10 +168,7 @@ class GatheringTest {
         switch ((int) (seed % 3)) {
             case 0 -> hosts.machines.crash(1);
             case 1 -> hosts.machines.network().unplug(1);
-            default ->
-                hosts.groups.forEach(group -> {
-                    var unused = hosts.node(group, 1).transferLeadership(Hosts.serverOn(2));
-                });
+            default -> transferAll();
         }
         write(hosts.groups, 30);
         hosts.runFor(15);

@@ -118,6 +118,21 @@ class RestingGroupsTest {
     }
 
     @Test
+    void groupWakesWithAThirdOfItsElectionTimeoutLeftWhenAHostFallsSilent() {
+        var hosts = resting(10, 3, 1);
+        long leader = hosts.leaderOf(GROUP, 1);
+        long follower = followerOf(hosts);
+        hosts.machines.pause(leader);
+        hosts.simulation.runFor(Duration.ofMillis(10));
+        long before = hosts.turns;
+
+        hosts.simulation.runUntil(() -> hosts.turns > before, Duration.ofSeconds(1));
+
+        long silence = hosts.machines.environment(follower).nanoTime() - hosts.lastHeard(follower, leader);
+        assertThat(Duration.ofNanos(silence)).isBetween(Duration.ofMillis(600), Duration.ofMillis(667));
+    }
+
+    @Test
     void followersNoticeThatTheirLeaderHasStoppedAlthoughItsHostGoesOn() {
         var hosts = resting(3, 3, 2);
         long leader = hosts.leaderOf(GROUP, 1);
