@@ -59,6 +59,7 @@ public final class RecentEvents {
     private int discarded;
 
     private long bytes;
+    private volatile boolean isWanted = true;
 
     /** Creates an empty collection that keeps about {@code maxBytes}. */
     public RecentEvents(long maxBytes) {
@@ -69,10 +70,15 @@ public final class RecentEvents {
         return new Batch(maxBytes);
     }
 
+    /** Sets whether later events are kept; at first they are. */
+    public void keep(boolean wanted) {
+        isWanted = wanted;
+    }
+
     /** Adds the events of a committed batch. */
     public synchronized void add(Batch batch) {
-        if (batch.bytes > maxBytes) {
-            clear();
+        if (!isWanted || batch.bytes > maxBytes) {
+            clear(); // the events in memory must have no gap
             return;
         }
         revisions.addAll(batch.revisions);

@@ -201,6 +201,11 @@ public final class MvccStore {
         return History.read(store, recentEvents, from, Math.min(maxEvents, limits.recordsPerStep()));
     }
 
+    /** Sets whether the latest events are kept in memory for {@link #history}; at first they are. */
+    public void keepRecentEvents(boolean wanted) {
+        recentEvents.keep(wanted);
+    }
+
     /**
      * Sets the listener that the applier calls after each change of {@link #state()}. Replaces the previous listener.
      */

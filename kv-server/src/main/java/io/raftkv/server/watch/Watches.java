@@ -84,6 +84,8 @@ public final class Watches implements AutoCloseable {
         this.progressAt = environment.nanoTime() + progressInterval.toNanos();
         this.loop = environment.newLoop("watches", this::run);
         store.onChange(this::wakeForNews);
+        // Until the first stream. With many keyspaces, copying these events is much of the garbage collector's work.
+        store.keepRecentEvents(false);
         loop.start();
     }
 
@@ -108,6 +110,7 @@ public final class Watches implements AutoCloseable {
      * @param connection identifies the client's connection, whose streams share a limit
      */
     public WatchStream open(Subscriber subscriber, Caller caller, Object connection) {
+        store.keepRecentEvents(true);
         var stream = new WatchStream(this, subscriber, caller, connection);
         execute(() -> open.add(stream));
         return stream;

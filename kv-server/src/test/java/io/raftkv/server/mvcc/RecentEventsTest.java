@@ -47,6 +47,19 @@ class RecentEventsTest {
     }
 
     @Test
+    void eventsThatAreNotWantedLeaveNoGap() {
+        add(1, 1);
+        events.keep(false);
+        add(2, 1);
+        events.keep(true);
+        var third = add(3, 1);
+
+        assertThat(events.from(1, 100)).isNull();
+        assertThat(events.from(2, 100)).isNull();
+        assertThat(events.from(3, 100)).isEqualTo(third);
+    }
+
+    @Test
     void batchThatDoesNotFitLeavesNoGap() {
         add(1, 1);
         add(2, 100);
