@@ -52,6 +52,12 @@ jvm_flags=(
   --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow
 )
 
+# A server with many keyspaces uses much of its heap in turn, and huge pages make that cheaper. Only where Linux offers them on
+# request: elsewhere they are used anyway, or the JVM would warn.
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  jvm_flags+=(-XX:+UseTransparentHugePages)
+fi
+
 # Archives loaded classes for the next start, which saves half of the processor time and 25 MiB. JDK 25 and later also
 # archive linked classes, and how methods are used under load. The JVM can then optimize a method without profiling it again,
 # which gives a new cluster 1.5 times as many first puts.

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Gathering {
 
     /** How many times the time in queues a leader may gather. With half as much, batches stay small; with twice, processors idle. */
-    private static final int FACTOR = 10;
+    private static final int FACTOR = 12;
 
     /** A larger batch would save little more. */
     private static final int FULL_PROPOSALS = 128;
