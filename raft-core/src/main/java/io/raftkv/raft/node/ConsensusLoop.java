@@ -296,7 +296,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 inbox.hasGathered() || requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
         boolean rests = rest.begins(now, isBusy);
         writer.watchSpace(!rests);
-        if (!rests && now >= raft.nextDeadline()) {
+        if (!rests && now >= Math.max(raft.nextDeadline(), gathering.nextDeadline())) {
             step(new Input.Tick());
         }
         if (!rests && space.isTimeToHandOver(now, raft.isLeader())) {
@@ -325,8 +325,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         lag.observe(status.commitIndex(), status.appliedIndex(), now);
         gathering.observe(now);
 
-        long deadline = Math.min(raft.nextDeadline(), Math.min(requests.nextDeadline(), gathering.deadline()));
-        return rests ? WHEN_WOKEN : deadline;
+        return rests ? WHEN_WOKEN : Math.min(gathering.nextDeadline(), requests.nextDeadline());
     }
 
     private void stepFromPeer(Message message, long now) {

@@ -47,6 +47,7 @@ final class Gathering {
     private long queuedNanos;
 
     private int lastBatch;
+    private long lastBatchAt;
     private long endsAt = NEVER;
 
     Gathering(@Nullable Host host, Raft raft) {
@@ -60,7 +61,11 @@ final class Gathering {
     }
 
     private long wantedNanos() {
-        return Math.min(FACTOR * queuedNanos, raft.config().electionTimeout().toNanos() / 3);
+        return Math.min(FACTOR * queuedNanos, longestNanos());
+    }
+
+    private long longestNanos() {
+        return raft.config().electionTimeout().toNanos() / 3;
     }
 
     /** Whether the proposals that are ready should wait for more. If not, the caller must append them. */
@@ -80,13 +85,18 @@ final class Gathering {
             return true;
         }
         lastBatch = proposals;
+        lastBatchAt = now;
         endsAt = NEVER;
         return false;
     }
 
-    /** When the loop must run to append what is gathered. */
-    long deadline() {
-        return endsAt;
+    /**
+     * When the loop must run for the core's timers or for the next batch. Between two batches that follow each other
+     * closely, a heartbeat would only wake the followers, so the timers wait for the second one.
+     */
+    long nextDeadline() {
+        boolean followsClosely = endsAt != NEVER && endsAt - lastBatchAt <= longestNanos();
+        return followsClosely ? endsAt : Math.min(endsAt, raft.nextDeadline());
     }
 
     /** Times the commits. Must be called at the end of each turn. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,31 @@ class GatheringTest {
 
         hosts.runFor(1);
         answers.values().forEach(its -> assertThat(its).allMatch(answer -> answer.state() == Future.State.SUCCESS));
+    }
+
+    @Test
+    void followersOfAGatheringLeaderHearFromItThreeTimesPerElectionTimeoutAlsoWhenTheLoadEnds() {
+        start(7, MANY);
+        overload();
+        write(hosts.groups, 100);
+        var times = new ArrayList<Long>();
+        hosts.machines.network().observe((parcel, time) -> {
+            if (parcel instanceof Parcel.OfFreight(Freight.OfMessage freight)
+                    && freight.group() == hosts.groups.getFirst()
+                    && freight.to() == 2) {
+                times.add(hosts.simulation.now());
+            }
+        });
+
+        for (int pause = 0; pause < 600; pause += 100) {
+            write(hosts.groups, 30);
+            hosts.simulation.runFor(Duration.ofMillis(pause));
+        }
+
+        times.add(hosts.simulation.now());
+        assertThat(IntStream.range(1, times.size()).mapToObj(i -> Duration.ofNanos(times.get(i) - times.get(i - 1))))
+                .hasSizeGreaterThan(15)
+                .allMatch(gap -> gap.toMillis() <= 334);
     }
 
     @Test
