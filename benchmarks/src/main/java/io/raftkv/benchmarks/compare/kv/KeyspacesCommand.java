@@ -48,6 +48,8 @@ public final class KeyspacesCommand implements Callable<Integer> {
     /** Clients begin all at once, which forms one large batch. So the start of each load does not count. */
     private static final Duration RAMP = Duration.ofSeconds(2);
 
+    private static final int MAX_MERGE_SECONDS = 600;
+
     private static final String MANY = KEYSPACES + " keyspaces";
     private static final String ONE = "1 keyspace";
     private static final String CONCURRENCY = "clients";
@@ -65,7 +67,7 @@ public final class KeyspacesCommand implements Callable<Integer> {
      */
     private record Plan(int rounds, Duration warmUp, Duration duration, Duration settle) {
         static final Plan QUICK = new Plan(1, Duration.ofSeconds(20), Duration.ofSeconds(8), Duration.ofSeconds(15));
-        static final Plan FULL = new Plan(3, Duration.ofSeconds(150), Duration.ofSeconds(20), Duration.ofSeconds(30));
+        static final Plan FULL = new Plan(3, Duration.ofSeconds(120), Duration.ofSeconds(15), Duration.ofSeconds(30));
 
         Plan rounds(int newRounds) {
             return new Plan(newRounds, warmUp, duration, settle);
@@ -93,7 +95,7 @@ public final class KeyspacesCommand implements Callable<Integer> {
             many.use(all);
             one.use(to("k0", all));
             comparePuts(plan, servers, many, one);
-            measureIdle(plan, servers, "after the puts"); // also lets RocksDB finish merging its files
+            measureIdle(plan, servers, "after the puts");
             many.use(to("k1", all));
             measure(plan, servers, many, MANY, ALONE, 1);
             measureBeside(plan, servers, many, one, BESIDE_BUSY);
@@ -176,10 +178,13 @@ public final class KeyspacesCommand implements Callable<Integer> {
         int clients = PUTS.get(1).concurrency();
         one.run(Workload.PUT, clients, Duration.ZERO, plan.warmUp().dividedBy(5));
         many.run(Workload.PUT, clients, Duration.ZERO, plan.warmUp());
+        awaitMerges(servers);
         for (int round = 1; round <= plan.rounds(); round++) {
             for (Case of : PUTS) {
                 measure(plan, servers, many, MANY, of, round);
+                awaitMerges(servers);
                 measure(plan, servers, one, ONE, of, round);
+                awaitMerges(servers);
             }
         }
         say(String.format(
@@ -187,6 +192,19 @@ public final class KeyspacesCommand implements Callable<Integer> {
                 "The highest rate of %s is %.0f %% of the highest rate of one.",
                 MANY,
                 100 * highestRate(MANY) / highestRate(ONE)));
+    }
+
+    /** Waits until RocksDB has merged the files of a load, because the next one would otherwise pay for that. */
+    private static void awaitMerges(Servers servers) throws InterruptedException {
+        var look = Duration.ofSeconds(1);
+        for (int looks = 0; looks < MAX_MERGE_SECONDS; looks++) {
+            var before = servers.use();
+            Thread.sleep(look);
+            if (servers.use().since(before).cpuNanos() < look.toNanos() / 2) {
+                return;
+            }
+        }
+        throw new IllegalStateException("the servers are still busy " + MAX_MERGE_SECONDS + " s after a load");
     }
 
     private double highestRate(String contender) {
