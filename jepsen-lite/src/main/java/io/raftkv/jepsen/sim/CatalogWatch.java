@@ -36,18 +36,23 @@ final class CatalogWatch {
                 forgotten.add(machine.id());
             }
         }
+        Set<Long> left = new HashSet<>();
         for (Keyspace old : before.keyspaces()) {
             Keyspace keyspace = after.keyspace(old.group());
             if (keyspace != null && keyspace.founders().equals(old.founders())) {
                 old.replicas().stream()
                         .filter(replica -> keyspace.replica(replica.server()) == null)
                         .filter(replica -> !isMachineLost.test(replica.machine()))
-                        .forEach(replica -> countDeparture(old, replica, after));
+                        .forEach(replica -> {
+                            countDeparture(old, replica);
+                            left.add(replica.machine());
+                        });
             }
         }
+        drains += left.stream().filter(machine -> isDrained(machine, after)).count();
     }
 
-    private void countDeparture(Keyspace old, Assignment replica, Catalog after) {
+    private void countDeparture(Keyspace old, Assignment replica) {
         if (replica.isLost()) {
             lostReplicas++;
         } else if (old.votes(replica)) {
@@ -55,10 +60,11 @@ final class CatalogWatch {
             movesOnRequest += old.replicas().getLast().byHand() ? 1 : 0;
             movesDuringFaults += isHealed ? 0 : 1;
         }
-        if (after.machine(replica.machine()).draining()
-                && after.keyspaces().stream().allMatch(keyspace -> keyspace.replicaOn(replica.machine()) == null)) {
-            drains++;
-        }
+    }
+
+    private static boolean isDrained(long machine, Catalog catalog) {
+        return catalog.machine(machine).draining()
+                && catalog.keyspaces().stream().allMatch(keyspace -> keyspace.replicaOn(machine) == null);
     }
 
     KeyspaceTally tally() {

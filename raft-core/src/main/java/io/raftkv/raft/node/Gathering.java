@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Gathering {
 
-    /** How many times the time in queues a leader may gather. With half as much, batches stay small; with twice, processors idle. */
+    /** A leader may gather this many times as long as its commits queue. At 4 batches stay small, at 20 processors idle. */
     private static final int FACTOR = 12;
 
     /** A larger batch would save little more. */
