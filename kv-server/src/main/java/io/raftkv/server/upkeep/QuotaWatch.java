@@ -89,7 +89,7 @@ public final class QuotaWatch implements LoopBody {
     private void log(@Nullable Object raised, @Nullable Throwable failure) {
         if (failure == null) {
             LOG.warn(
-                    "store has reached {} refuses puts: compact, defragment all members,"
+                    "store has reached {} refuses puts: raise the quota, or compact and defragment all members;"
                             + " then clear the alarm quotaBytes={}",
                     limit,
                     quota.bytes());
