@@ -52,8 +52,8 @@ jvm_flags=(
   --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow
 )
 
-# A server with many keyspaces uses much of its heap in turn, and huge pages make that cheaper. Only where Linux offers them on
-# request: elsewhere they are used anyway, or the JVM would warn.
+# Huge pages are meant for a server with many keyspaces, which uses much of its heap in turn. They cost an idle server about
+# 10 MiB. Only where Linux offers them on request: elsewhere they are used anyway, or the JVM would warn.
 if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
   jvm_flags+=(-XX:+UseTransparentHugePages)
 fi
