@@ -21,6 +21,9 @@ final class PublicClasses {
     private static final Pattern PACKAGE = Pattern.compile("\\b([a-z]\\w*\\.)+");
     private static final String OWN = "io.raftkv.";
 
+    /** Public only because the server uses it. Its documentation says that it is not part of the interface. */
+    private static final String INTERNAL = "io.raftkv.raft.http2";
+
     private PublicClasses() {}
 
     /**
@@ -31,6 +34,7 @@ final class PublicClasses {
         var offer = new Offer();
         ModuleClasses.of(member).stream()
                 .filter(type -> isPublic(type) && !type.getPackageName().contains(".proto"))
+                .filter(type -> !type.getPackageName().equals(INTERNAL))
                 .forEach(type -> describe(type, offer.partsOf(type.getName())));
         return offer;
     }
