@@ -36,7 +36,7 @@ public final class Keyspaces {
     }
 
     /**
-     * Adds a keyspace. It serves a moment later.
+     * Adds a keyspace. It serves a moment later, and is open to everyone until authentication is enabled in it.
      *
      * @param name a DNS label in lower case
      * @param replicas from 1 to 7
@@ -64,6 +64,21 @@ public final class Keyspaces {
                         .setReplicas(replicas)
                         .setQuotaBytes(quotaBytes)
                         .setRate(requestsPerSecond));
+    }
+
+    /**
+     * Like {@link #add(String, int, long, int)}, for a keyspace that begins with a copy of the users and roles of the first
+     * one. If the first one requires users, so does the new one, from its first request on.
+     */
+    public List<String> addWithAuth(String name, int replicas, long quotaBytes, int requestsPerSecond) {
+        var request = SetKeyspaceRequest.newBuilder()
+                .setName(name)
+                .setReplicas(replicas)
+                .setQuotaBytes(quotaBytes)
+                .setRate(requestsPerSecond);
+        return change(
+                KeyspacesGrpc.getAddWithAuthMethod(),
+                request.setDryRun(isDryRun).build());
     }
 
     /**

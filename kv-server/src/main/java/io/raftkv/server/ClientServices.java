@@ -14,6 +14,7 @@ import io.raftkv.server.api.MaintenanceService;
 import io.raftkv.server.api.SessionService;
 import io.raftkv.server.api.WatchService;
 import io.raftkv.server.auth.Accounts;
+import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.auth.PasswordWorker;
 import io.raftkv.server.auth.Passwords;
@@ -51,8 +52,9 @@ final class ClientServices {
      * The services of a replica. Adds everything that must be closed to {@code parts}.
      *
      * @param tokens prove the identity of clients
+     * @param firstUsers must be there before any client is served
      */
-    ClientServices(ServerConfig config, KeyspaceReplica replica, Tokens tokens, OpenParts parts) {
+    ClientServices(ServerConfig config, KeyspaceReplica replica, Tokens tokens, AuthCopy firstUsers, OpenParts parts) {
         this.config = config;
         this.replica = replica;
         this.allowance = replica.allowance();
@@ -65,7 +67,7 @@ final class ClientServices {
         this.passwords = new PasswordWorker(new Passwords(config.auth().bcryptCost()), allowance.passwords());
         this.logins = new Logins(replica.requests(), replica.store(), passwords, tokens, new SecureRandom());
         this.authentication = new Authentication(
-                replica.requests(), replica.store(), logins, config.auth().commonNames());
+                replica.requests(), replica.store(), logins, config.auth().commonNames(), firstUsers);
     }
 
     /**

@@ -12,6 +12,7 @@ import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.server.api.ClusterService;
 import io.raftkv.server.api.KeyspacesService;
 import io.raftkv.server.api.WaitingPorts;
+import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.keyspace.FirstKeyspace;
@@ -19,6 +20,7 @@ import io.raftkv.server.keyspace.KeyspaceAdmin;
 import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.members.Enlistment;
 import io.raftkv.server.members.Enrolment;
 import io.raftkv.server.members.Handover;
@@ -102,6 +104,7 @@ final class FirstReplica {
                 node,
                 directory,
                 replica.requests(),
+                new CommonLevel(node, replica.requests()),
                 new MemberIds(identity.clusterId(), new SecureRandom()),
                 config.limits().maxLearners(),
                 config.limits().memberSafety());
@@ -212,7 +215,7 @@ final class FirstReplica {
     List<BindableService> openServices() {
         var cluster = new ClusterService(directory, changes, replica.store());
         var keyspaces = new KeyspacesService(new KeyspaceAdmin(withCatalog()));
-        var services = new ClientServices(config, replica, machine.tokens(), parts)
+        var services = new ClientServices(config, replica, machine.tokens(), AuthCopy.NONE, parts)
                 .open(List.of(cluster, keyspaces), retirementWatch::isRetiring);
         var hashes = new PeerHashSurvey(
                 identity.clusterId(),

@@ -156,7 +156,8 @@ final class FurtherKeyspaces {
         var replica = new FurtherReplica(machine, whereabouts, launch, store, allowance, onWrite, parts);
         enrol(replica);
         parts.add(() -> dismiss(replica));
-        parts.add(local.serve(replica.openServices(first.directory()), observer));
+        parts.add(local.serve(
+                replica.openServices(first.directory(), first.replica().store()::auth), observer));
         return replica.node();
     }
 

@@ -10,6 +10,7 @@ import io.raftkv.server.api.RateLimit;
 import io.raftkv.server.api.ReplicasService;
 import io.raftkv.server.api.ServedKeyspace;
 import io.raftkv.server.api.Whereabouts;
+import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.Url;
@@ -17,6 +18,7 @@ import io.raftkv.server.keyspace.Launch;
 import io.raftkv.server.members.MemberAnnouncement;
 import io.raftkv.server.members.MemberDirectory;
 import io.raftkv.server.observe.HttpEndpoints;
+import io.raftkv.server.rights.AuthState;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.StoreLimits;
 import io.raftkv.server.store.OrderedStore;
@@ -28,6 +30,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /**
  * This machine's replica of a keyspace besides the first. A machine may have hundreds, so its caches, windows and log
@@ -67,6 +70,7 @@ final class FurtherReplica {
     private final long group;
     private final long self;
     private final long clusterId;
+    private final boolean copiesAuth;
     private final OpenParts parts;
     private final Duration requestTimeout;
     private final KeyspaceReplica replica;
@@ -94,6 +98,7 @@ final class FurtherReplica {
         this.group = launch.keyspace().group();
         this.self = launch.replica().server();
         this.clusterId = whereabouts.clusterIdOf(launch.keyspace());
+        this.copiesAuth = launch.keyspace().copiesAuth();
         this.parts = parts;
         var nodeConfig = nodeConfig(launch);
         this.requestTimeout = nodeConfig.requestTimeout();
@@ -181,14 +186,16 @@ final class FurtherReplica {
      * Opens the services for clients, and tells the keyspace where they are. May be called once.
      *
      * @param machines the members of the first keyspace
+     * @param firstAuth the users and roles of the first keyspace
      */
-    ServedKeyspace openServices(MemberDirectory machines) {
+    ServedKeyspace openServices(MemberDirectory machines, Supplier<AuthState> firstAuth) {
         var urls = config.keyspaces().advertisedFor(name, config.client().advertise(), whereabouts::isMachine);
         var announcement = new MemberAnnouncement(
                 replica.requests(), self, machine.identity().name(), urls);
         parts.retry("announcement", Duration.ofSeconds(1), announcement::attempt);
         var members = new MemberDirectory(replica.node(), replica.requests(), Map.of());
-        var services = new ClientServices(config, replica, machine.tokens().forKeyspace(clusterId), parts)
+        var services = new ClientServices(
+                        config, replica, machine.tokens().forKeyspace(clusterId), firstUsers(firstAuth), parts)
                 .open(
                         List.of(
                                 new ReplicasService(name, members, machines, replica.store()),
@@ -204,5 +211,18 @@ final class FurtherReplica {
                 services.stream().map(rateLimit::on).toList(),
                 new HttpEndpoints(replica.healthPages(requestTimeout)),
                 calls);
+    }
+
+    /** Copies the users without waiting for a client, so that later changes in the first keyspace have no effect here. */
+    private AuthCopy firstUsers(Supplier<AuthState> firstAuth) {
+        if (!copiesAuth) {
+            return AuthCopy.NONE;
+        }
+        var copy = AuthCopy.of(firstAuth, replica.store(), replica.requests());
+        parts.retry("auth-copy", Duration.ofSeconds(1), () -> {
+            copy.ensure().handle((copied, failure) -> copied).join();
+            return copy.isMissing();
+        });
+        return copy;
     }
 }

@@ -3,6 +3,7 @@ package io.raftkv.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Futures;
@@ -21,11 +22,14 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.raftkv.client.Credentials;
+import io.raftkv.client.Endpoint;
 import io.raftkv.client.KeyspaceList;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
+import io.raftkv.client.ServerPort;
+import io.raftkv.client.TlsConfig;
 import io.raftkv.client.Watch;
 import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
 import io.raftkv.client.proto.etcdserverpb.AuthenticateRequest;
@@ -48,6 +52,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -303,6 +308,52 @@ class KeyspacesIT {
 
     @Test
     @Order(11)
+    void newKeyspaceIsSaidToBeOpenUnlessItCopiesTheUsers() {
+        first = new KvClient(config("default", places).credentials("root", "secret"));
+        clients.add(first);
+        assertThat(first.keyspaces().dryRun().add("closed", 1, 0)).anyMatch(step -> step.contains("open to everyone"));
+
+        assertThat(first.keyspaces().addWithAuth("closed", 1, 0, 0)).noneMatch(step -> step.contains("open to"));
+
+        for (var place : places) {
+            var anybody = channel(place, "closed.kv.example");
+            var refusal = await().until(
+                            () -> Status.fromThrowable(catchThrowable(() -> read(anybody))),
+                            status -> status.getCode() != Status.Code.UNAVAILABLE);
+            assertThat(refusal.getDescription()).isEqualTo("etcdserver: user name is empty");
+        }
+        var root = new KvClient(config("closed", places).credentials("root", "secret"));
+        clients.add(root);
+        root.auth().addRole("only-here");
+        assertThat(first.auth().roles().names()).doesNotContain("only-here");
+    }
+
+    @Test
+    @Order(12)
+    void metricsOnTheOwnPortOfAKeyspaceNameNoOtherKeyspaceAndNoneOfItsUsers() throws IOException {
+        var place =
+                named(first.keyspaces().status("events").keyspaces().getFirst().leader());
+        var tls = TlsConfig.trusting(directory.resolve("cert"))
+                .identity(directory.resolve("cert"), directory.resolve("key"));
+        var own = new ServerPort(
+                Endpoint.parse("https://127.0.0.1:" + ownPorts.get(places.indexOf(place))),
+                Optional.of(tls),
+                Duration.ofMinutes(1));
+        var root = new KvClient(config("default", List.of(place)).credentials("root", "secret"));
+        clients.add(root);
+        await().until(() -> {
+            root.get("key");
+            return http(place, "GET /metrics", "localhost", "").contains("user=\"root\"");
+        });
+        assertThat(http(place, "GET /metrics", "localhost", "")).contains("small");
+
+        assertThat(own.page("/metrics"))
+                .contains("keyspace=\"events\"", "jvm_memory_used_bytes")
+                .doesNotContain("keyspace=\"small", "small/", "keyspace=\"closed", "user=\"root\"");
+    }
+
+    @Test
+    @Order(13)
     void keyspacesSurviveARestartAndTheAuditLogNamesThem() {
         servers.parallelStream().forEach(KvServer::close);
         assertThat(directory.resolve("n1.audit")).content().contains("\"keyspace\":\"small\"");
@@ -317,10 +368,8 @@ class KeyspacesIT {
     }
 
     @Test
-    @Order(12)
+    @Order(14)
     void connectionToARemovedMachineIsClosed() {
-        first = new KvClient(config("default", places).credentials("root", "secret"));
-        clients.add(first);
         var without = withoutEvents();
         var removed = first.memberList().members().stream()
                 .filter(member -> !member.name().equals(without.name()))

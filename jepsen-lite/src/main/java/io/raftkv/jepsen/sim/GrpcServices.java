@@ -14,6 +14,7 @@ import io.raftkv.server.api.ResponseHeaders;
 import io.raftkv.server.api.SessionService;
 import io.raftkv.server.api.WatchService;
 import io.raftkv.server.auth.Accounts;
+import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.auth.PasswordWorker;
 import io.raftkv.server.auth.Passwords;
@@ -61,13 +62,14 @@ final class GrpcServices {
         var level = new CommonLevel(node, replicated);
         var passwords = new PasswordWorker(new Passwords(BCRYPT_COST, random), Runnable::run);
         var logins = new Logins(replicated, store, passwords, Tokens.of(TOKENS), random);
-        var authentication = new Authentication(replicated, store, logins, CommonNames.IGNORED);
+        var authentication = new Authentication(replicated, store, logins, CommonNames.IGNORED, AuthCopy.NONE);
         var sessions = new SessionService(replicated, level, random);
         var directory = new MemberDirectory(node, replicated, Map.of(), timer);
         var changes = new MemberChanges(
                 node,
                 directory,
                 replicated,
+                level,
                 new MemberIds(0, random),
                 Integer.MAX_VALUE,
                 MembershipChange.Safety.KEEP_LIVING_QUORUM);

@@ -27,6 +27,9 @@ final class KeyspaceCommand implements Runnable {
     private static final String QUOTA =
             "The maximum size of its store, such as 2GiB, or \"default\" for that of the first keyspace.";
     private static final String RATE = "The requests per second that each replica admits, or 0 for no limit.";
+    private static final String COPY_AUTH =
+            "Start it with a copy of the users and roles of the first keyspace. Without this,"
+                    + " it is open to everyone.";
     private static final String NO_WAIT = "Return at once. The cluster finishes the work by itself.";
 
     private final Kvctl kvctl;
@@ -86,11 +89,17 @@ final class KeyspaceCommand implements Runnable {
                     long quota,
             @Option(names = "--rate", paramLabel = "N", defaultValue = "0", description = RATE + " Default: 0")
                     int rate,
+            @Option(names = "--copy-auth", description = COPY_AUTH) boolean copiesAuth,
             @Mixin DryRun dryRun)
             throws InterruptedException {
         check("add", replicas, rate);
         try (var client = kvctl.connectToFirstKeyspace()) {
-            if (change(client, dryRun, all -> all.add(name, replicas, quota, rate))) {
+            if (change(
+                    client,
+                    dryRun,
+                    all -> copiesAuth
+                            ? all.addWithAuth(name, replicas, quota, rate)
+                            : all.add(name, replicas, quota, rate))) {
                 output().done(progress(client).untilServing(name, kvctl.timeout()));
             }
         }

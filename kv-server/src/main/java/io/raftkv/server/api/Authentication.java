@@ -3,12 +3,17 @@ package io.raftkv.server.api;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.Status;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.config.ServerConfig.Auth.CommonNames;
 import io.raftkv.server.kv.ReplicatedStore;
@@ -23,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Finds out who makes a call, by its token or the common name of the client's certificate, and refuses calls for which
  * the user lacks the {@link CallRights}. Services get the user from {@link #caller()}.
  *
- * <p>If a user has logged in at another member, this member may not have applied that yet. So a call with an unknown
- * token waits until this member has applied everything that was committed before.
+ * <p>This member may have missed a login, or a change of users and roles. So a call with an unknown token, or one that
+ * needs the latest permissions, waits until this member has applied everything that was committed before. If it cannot
+ * find out what that is, the call is refused.
  */
 public final class Authentication implements ServerInterceptor {
 
@@ -42,17 +48,21 @@ public final class Authentication implements ServerInterceptor {
     private final MvccStore store;
     private final Logins logins;
     private final CommonNames commonNames;
+    private final AuthCopy firstUsers;
 
     /**
      * Recognizes the users of this member's cluster.
      *
      * @param commonNames whether a certificate identifies a user
+     * @param firstUsers calls wait while it is missing
      */
-    public Authentication(ReplicatedStore replicated, MvccStore store, Logins logins, CommonNames commonNames) {
+    public Authentication(
+            ReplicatedStore replicated, MvccStore store, Logins logins, CommonNames commonNames, AuthCopy firstUsers) {
         this.replicated = replicated;
         this.store = store;
         this.logins = logins;
         this.commonNames = commonNames;
+        this.firstUsers = firstUsers;
     }
 
     /** The same service with this check. */
@@ -76,17 +86,37 @@ public final class Authentication implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         var rights = CallRights.of(call.getMethodDescriptor().getFullMethodName());
         var token = token(headers);
-        if (token == null && !store.auth().isEnabled() && rights != CallRights.ROOT_BY_LATEST_RIGHTS) {
+        boolean isCurrent = !firstUsers.isMissing();
+        if (isCurrent
+                && token == null
+                && rights == CallRights.OF_REQUEST
+                && !store.auth().isEnabled()) {
             return next.startCall(call, headers); // the usual case without users, which should cost nothing
         }
         var arrived = new Arrived<>(call, headers, next, rights, token);
         boolean isUnknown = token != null && logins.read(token) == null;
-        if (!isUnknown && rights != CallRights.ROOT_BY_LATEST_RIGHTS) {
+        if (isCurrent && !isUnknown && rights != CallRights.ROOT_BY_LATEST_RIGHTS) {
             return begin(arrived);
         }
         var held = new HeldCall<>(call, () -> begin(arrived));
-        var unused = replicated.linearize().whenComplete((index, noQuorum) -> held.begin());
+        var unused = firstUsers
+                .ensure()
+                .thenCompose(copied -> replicated.linearize())
+                .whenComplete((index, failure) -> {
+                    if (failure == null) {
+                        held.begin();
+                    } else {
+                        held.refuse(statusOfUnchecked(RaftNode.causeOf(failure)));
+                    }
+                });
         return held;
+    }
+
+    /** The request was not even read, so the client must not be told that its outcome is unknown. */
+    private static Status statusOfUnchecked(Throwable failure) {
+        return failure instanceof RaftException.TimedOut || failure instanceof RaftException.OutcomeUnknown
+                ? LeaderRequired.NO_LEADER
+                : Answers.statusOf(failure);
     }
 
     private record Arrived<Q, A>(
@@ -100,18 +130,24 @@ public final class Authentication implements ServerInterceptor {
         var state = store.auth();
         var caller = caller(arrived, state);
         ObservedCalls.identify(arrived.call(), caller.user());
-        try {
-            check(arrived.rights(), new Access(state, caller));
-        } catch (KvException refused) {
-            return Answers.refuse(arrived.call(), Answers.statusOf(refused));
+        var refusal = refusal(arrived.rights(), caller);
+        if (refusal != null) {
+            return Answers.refuse(arrived.call(), refusal);
         }
-        var listener = caller.equals(Caller.ANONYMOUS)
-                ? arrived.next().startCall(arrived.call(), arrived.headers())
+        return switch (arrived.rights()) {
+            case NOTHING, OF_REQUEST, OF_EACH_WATCH -> start(arrived, arrived.call(), caller);
+            case USER, ROOT, ROOT_BY_LATEST_RIGHTS -> {
+                var checked = new CheckedCall<>(arrived.call(), arrived.rights(), caller);
+                yield checked.guard(start(arrived, checked, caller));
+            }
+        };
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> start(Arrived<Q, A> arrived, ServerCall<Q, A> call, Caller caller) {
+        return caller.equals(Caller.ANONYMOUS)
+                ? arrived.next().startCall(call, arrived.headers())
                 : Contexts.interceptCall(
-                        Context.current().withValue(CALLER, caller), arrived.call(), arrived.headers(), arrived.next());
-        return arrived.rights() == CallRights.ROOT_FOR_CHANGES
-                ? new RequestCheck<>(listener, arrived.call(), arrived.rights(), caller)
-                : listener;
+                        Context.current().withValue(CALLER, caller), call, arrived.headers(), arrived.next());
     }
 
     private Caller caller(Arrived<?, ?> arrived, AuthState state) {
@@ -128,13 +164,20 @@ public final class Authentication implements ServerInterceptor {
         return state.isEnabled() ? Caller.UNRECOGNIZED : Caller.ANONYMOUS;
     }
 
-    private static void check(CallRights rights, Access access) throws KvException {
-        switch (rights) {
-            case NOTHING, OF_EACH_WATCH -> {
-                // Everybody may begin the call.
+    /** Why the caller may not make such a call, as far as this member has applied the log; null if it may. */
+    private @Nullable Status refusal(CallRights rights, Caller caller) {
+        var access = new Access(store.auth(), caller);
+        try {
+            switch (rights) {
+                case NOTHING, OF_EACH_WATCH -> {
+                    // Everybody may begin the call.
+                }
+                case USER, OF_REQUEST -> access.requireUser();
+                case ROOT, ROOT_BY_LATEST_RIGHTS -> access.requireRoot();
             }
-            case USER, OF_REQUEST, ROOT_FOR_CHANGES -> access.requireUser();
-            case ROOT, ROOT_BY_LATEST_RIGHTS -> access.requireRoot();
+            return null;
+        } catch (KvException refused) {
+            return Answers.statusOf(refused);
         }
     }
 
@@ -146,38 +189,53 @@ public final class Authentication implements ServerInterceptor {
         return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
     }
 
-    /** Checks the rights for a call that depend on its request. */
-    private final class RequestCheck<Q> extends SimpleForwardingServerCallListener<Q> {
-        private final ServerCall<Q, ?> call;
+    /**
+     * A call that is checked again when its request is complete, because a client can delay that as long as it likes. A
+     * call that only reads is also checked before each response, so the permissions are at least as new as the data.
+     */
+    private final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final CallRights rights;
         private final Caller caller;
-        private boolean isRefused;
+        private volatile boolean isRefused;
 
-        RequestCheck(ServerCall.Listener<Q> service, ServerCall<Q, ?> call, CallRights rights, Caller caller) {
-            super(service);
-            this.call = call;
+        CheckedCall(ServerCall<Q, A> call, CallRights rights, Caller caller) {
+            super(call);
             this.rights = rights;
             this.caller = caller;
         }
 
-        @Override
-        public void onMessage(Q request) {
-            try {
-                if (rights.needsRootFor(request)) {
-                    new Access(store.auth(), caller).requireRoot();
+        ServerCall.Listener<Q> guard(ServerCall.Listener<Q> service) {
+            return new SimpleForwardingServerCallListener<>(service) {
+                @Override
+                public void onHalfClose() {
+                    if (passes()) {
+                        super.onHalfClose();
+                    }
                 }
-                super.onMessage(request);
-            } catch (KvException refused) {
-                isRefused = true;
-                call.close(Answers.statusOf(refused), new Metadata());
+            };
+        }
+
+        @Override
+        public void sendMessage(A response) {
+            if (rights == CallRights.ROOT_BY_LATEST_RIGHTS || passes()) {
+                super.sendMessage(response);
             }
         }
 
         @Override
-        public void onHalfClose() {
+        public void close(Status status, Metadata trailers) {
             if (!isRefused) {
-                super.onHalfClose();
+                super.close(status, trailers);
             }
+        }
+
+        private boolean passes() {
+            var refusal = refusal(rights, caller);
+            if (refusal != null) {
+                close(refusal, new Metadata());
+                isRefused = true;
+            }
+            return !isRefused;
         }
     }
 }

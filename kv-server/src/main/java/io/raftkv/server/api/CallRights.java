@@ -1,7 +1,6 @@
 package io.raftkv.server.api;
 
 import io.grpc.ServerServiceDefinition;
-import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +19,12 @@ enum CallRights {
             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
             "raftkv.Keyspaces/Which"),
 
-    /** Any user may make the call. */
-    USER(
-            "etcdserverpb.Cluster/MemberList",
-            "etcdserverpb.Lease/LeaseGrant",
-            "etcdserverpb.Maintenance/Status",
-            "raftkv.client.Session/Open"),
+    /** Any user may read this. It needs no quorum, so the users are those of the state that is read. */
+    USER("etcdserverpb.Cluster/MemberList", "etcdserverpb.Maintenance/Status"),
 
     /**
-     * The user needs the rights for the keys that the call concerns, or for the role or user. They are checked when the
-     * request is applied or read, see {@link io.raftkv.server.rights.Access}.
+     * The call needs a user, with the rights for the keys, the alarm, the role or the user that it concerns. They are
+     * checked when the request is applied or read, see {@link io.raftkv.server.rights.Access}.
      */
     OF_REQUEST(
             "etcdserverpb.Auth/RoleGet",
@@ -39,10 +34,13 @@ enum CallRights {
             "etcdserverpb.KV/Range",
             "etcdserverpb.KV/RangeStream",
             "etcdserverpb.KV/Txn",
+            "etcdserverpb.Lease/LeaseGrant",
             "etcdserverpb.Lease/LeaseKeepAlive",
             "etcdserverpb.Lease/LeaseLeases",
             "etcdserverpb.Lease/LeaseRevoke",
             "etcdserverpb.Lease/LeaseTimeToLive",
+            "etcdserverpb.Maintenance/Alarm",
+            "raftkv.client.Session/Open",
             "v3electionpb.Election/Campaign",
             "v3electionpb.Election/Leader",
             "v3electionpb.Election/Observe",
@@ -57,21 +55,20 @@ enum CallRights {
      */
     OF_EACH_WATCH("etcdserverpb.Watch/Watch"),
 
-    /** Any user may read the alarms. Only the role root may change them. */
-    ROOT_FOR_CHANGES("etcdserverpb.Maintenance/Alarm"),
-
-    /** Only the role root may make the call. It needs no quorum, so the rights are those that this member knows. */
+    /**
+     * Only the role root may make the call. It changes no data, and an operator needs it most without a quorum, so the
+     * rights are those of the state that is read.
+     */
     ROOT(
             "etcdserverpb.Maintenance/Defragment",
             "etcdserverpb.Maintenance/Downgrade",
             "etcdserverpb.Maintenance/Hash",
             "etcdserverpb.Maintenance/HashKV",
-            "etcdserverpb.Maintenance/MoveLeader",
             "etcdserverpb.Maintenance/Snapshot"),
 
     /**
      * Only the role root may make the call, according to the latest rights: this member first applies everything that was
-     * committed before the call.
+     * committed before the call. What goes through the log is checked again there.
      */
     ROOT_BY_LATEST_RIGHTS(
             "etcdserverpb.Auth/AuthDisable",
@@ -92,7 +89,9 @@ enum CallRights {
             "etcdserverpb.Cluster/MemberRemove",
             "etcdserverpb.Cluster/MemberUpdate",
             "etcdserverpb.KV/Compact",
+            "etcdserverpb.Maintenance/MoveLeader",
             "raftkv.Keyspaces/Add",
+            "raftkv.Keyspaces/AddWithAuth",
             "raftkv.Keyspaces/Drain",
             "raftkv.Keyspaces/Move",
             "raftkv.Keyspaces/Remove",
@@ -140,11 +139,5 @@ enum CallRights {
     static void requireFor(List<ServerServiceDefinition> services) {
         services.forEach(service -> service.getMethods()
                 .forEach(method -> of(method.getMethodDescriptor().getFullMethodName())));
-    }
-
-    /** Whether only the role root may make this request. */
-    boolean needsRootFor(Object request) {
-        return this == ROOT_FOR_CHANGES
-                && !(request instanceof AlarmRequest alarm && alarm.getAction() == AlarmRequest.AlarmAction.GET);
     }
 }

@@ -48,7 +48,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
         var role = request.getIsLearner() ? Member.Role.LEARNER : Member.Role.VOTER;
         Answers.send(
-                changes.add(request.getPeerURLsList(), role),
+                changes.as(Authentication.caller()).add(request.getPeerURLsList(), role),
                 added -> MemberAddResponse.newBuilder()
                         .setHeader(store.header())
                         .setMember(print(added.member()))
@@ -60,7 +60,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> observer) {
         Answers.send(
-                changes.remove(request.getID()),
+                changes.as(Authentication.caller()).remove(request.getID()),
                 roster -> MemberRemoveResponse.newBuilder()
                         .setHeader(store.header())
                         .addAllMembers(print(roster))
@@ -71,7 +71,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> observer) {
         Answers.send(
-                changes.move(request.getID(), request.getPeerURLsList()),
+                changes.as(Authentication.caller()).move(request.getID(), request.getPeerURLsList()),
                 roster -> MemberUpdateResponse.newBuilder()
                         .setHeader(store.header())
                         .addAllMembers(print(roster))
@@ -82,7 +82,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> observer) {
         Answers.send(
-                changes.promote(request.getID()),
+                changes.as(Authentication.caller()).promote(request.getID()),
                 roster -> MemberPromoteResponse.newBuilder()
                         .setHeader(store.header())
                         .addAllMembers(print(roster))

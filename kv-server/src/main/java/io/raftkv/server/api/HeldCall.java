@@ -1,5 +1,6 @@
 package io.raftkv.server.api;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -20,6 +21,9 @@ final class HeldCall<Q> extends ServerCall.Listener<Q> {
     private ServerCall.@Nullable Listener<Q> service;
     private boolean isCancelled;
 
+    /** That of the interceptor, which the thread that begins the call does not have. */
+    private final Context context = Context.current();
+
     /** Holds a call until {@code beginning} passes it to its service. */
     HeldCall(ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> beginning) {
         this.call = call;
@@ -34,6 +38,7 @@ final class HeldCall<Q> extends ServerCall.Listener<Q> {
         if (isCancelled) {
             return;
         }
+        var previous = context.attach();
         try {
             var begun = beginning.get();
             service = begun;
@@ -41,6 +46,8 @@ final class HeldCall<Q> extends ServerCall.Listener<Q> {
             missed.clear();
         } catch (RuntimeException fault) {
             refuse(Status.fromThrowable(fault));
+        } finally {
+            context.detach(previous);
         }
     }
 

@@ -54,6 +54,11 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     }
 
     @Override
+    public void addWithAuth(SetKeyspaceRequest request, StreamObserver<KeyspacePlan> observer) {
+        serve(first -> first.addWithAuth(request), observer);
+    }
+
+    @Override
     public void set(SetKeyspaceRequest request, StreamObserver<KeyspacePlan> observer) {
         serve(first -> first.set(request), observer);
     }
@@ -85,7 +90,7 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                 CatalogException.Kind.FAILED_PRECONDITION,
                                 "keyspaces are managed through the keyspace " + Catalog.FIRST_NAME + ", not through "
                                         + name))
-                        : request.apply(admin),
+                        : request.apply(admin.as(Authentication.caller())),
                 observer);
     }
 }

@@ -30,7 +30,7 @@ public final class LeaderRequired implements AutoCloseable {
 
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Status NO_LEADER = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
+    static final Status NO_LEADER = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
 
     /** The interval at which a member that has just started checks for its leader. */
     private static final long START_CHECK_NANOS = 50_000_000;

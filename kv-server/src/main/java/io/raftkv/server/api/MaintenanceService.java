@@ -113,7 +113,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
-        Answers.send(alarms.request(request), observer);
+        Answers.send(alarms.request(request, Authentication.caller()), observer);
     }
 
     @Override

@@ -168,8 +168,9 @@ public final class Routes {
     /** The same for the pages about health. */
     HttpEndpoints pages(HttpEndpoints first, @Nullable String ofPort) {
         var selectors = new Selectors(ofPort, domain, whereabouts::isMachine);
-        return first.with(
-                (uri, host, names) -> page(selectors, new Page(first, uri, host, names), /* isCaughtUp= */ false));
+        return (ofPort == null ? first : first.onPortOf(ofPort))
+                .with((uri, host, names) ->
+                        page(selectors, new Page(first, uri, host, names), /* isCaughtUp= */ false));
     }
 
     /** A request for a page. */

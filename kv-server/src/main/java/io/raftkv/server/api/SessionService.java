@@ -17,6 +17,8 @@ import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SessionTicket;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.proto.OpenSession;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -49,8 +51,12 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
 
     @Override
     public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> observer) {
+        var caller = Authentication.caller();
+        var entry = InternalRequest.newBuilder()
+                .setOpenSession(OpenSession.newBuilder().setId(random.nextLong()))
+                .build();
         Answers.send(
-                onceKnown(() -> store.openSession(random.nextLong())),
+                onceKnown(() -> level.proposeAs(caller, entry, OpenSession.class)),
                 opened -> OpenSessionResponse.newBuilder().setId(opened.getId()).build(),
                 observer);
     }

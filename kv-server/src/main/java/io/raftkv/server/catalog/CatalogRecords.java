@@ -81,7 +81,8 @@ public final class CatalogRecords {
                 .setQuotaBytes(keyspace.quotaBytes())
                 .setLeader(keyspace.leader())
                 .setTerm(keyspace.term())
-                .setPreferred(keyspace.preferred());
+                .setPreferred(keyspace.preferred())
+                .setCopiesAuth(keyspace.copiesAuth());
         keyspace.founders()
                 .forEach((server, machine) -> stored.addFounders(
                         StoredAssignment.newBuilder().setServer(server).setMachine(machine)));
@@ -124,7 +125,8 @@ public final class CatalogRecords {
                 stored.getReplicasList().stream().map(CatalogRecords::decode).toList(),
                 stored.getLeader(),
                 stored.getTerm(),
-                stored.getPreferred());
+                stored.getPreferred(),
+                stored.getCopiesAuth());
     }
 
     private static Assignment decode(StoredAssignment stored) {

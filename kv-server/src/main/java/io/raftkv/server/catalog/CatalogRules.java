@@ -23,11 +23,9 @@ record CatalogRules(Catalog catalog) {
 
     Catalog apply(CatalogChange change) {
         return switch (change.getChangeCase()) {
-            case ADD -> catalog.with(add(change.getAdd()));
-            case ADD_WITH_RATE ->
-                with(
-                        add(change.getAddWithRate().getAdd()),
-                        change.getAddWithRate().getRate());
+            case ADD -> catalog.with(add(change.getAdd(), /* copiesAuth= */ false));
+            case ADD_WITH_RATE -> add(change.getAddWithRate(), /* copiesAuth= */ false);
+            case ADD_WITH_AUTH -> add(change.getAddWithAuth(), /* copiesAuth= */ true);
             case CONFIGURE -> configure(change.getConfigure());
             case REMOVE -> catalog.withoutKeyspace(keyspace(change.getRemove()).group());
             case FOUND -> catalog.with(found(change.getFound()));
@@ -42,7 +40,11 @@ record CatalogRules(Catalog catalog) {
         };
     }
 
-    private Keyspace add(CatalogChange.Add add) {
+    private Catalog add(CatalogChange.AddWithRate add, boolean copiesAuth) {
+        return with(add(add.getAdd(), copiesAuth), add.getRate());
+    }
+
+    private Keyspace add(CatalogChange.Add add, boolean copiesAuth) {
         String name = add.getName();
         require(
                 DNS_LABEL.matcher(name).matches(),
@@ -66,7 +68,8 @@ record CatalogRules(Catalog catalog) {
                 List.of(),
                 0,
                 0,
-                0);
+                0,
+                copiesAuth);
     }
 
     private static void requireSize(int replicas, long quotaBytes) {
@@ -124,7 +127,8 @@ record CatalogRules(Catalog catalog) {
                 replicas,
                 0,
                 0,
-                founders.firstKey());
+                founders.firstKey(),
+                old.copiesAuth());
     }
 
     private Keyspace move(CatalogChange.Move move) {

@@ -33,6 +33,14 @@ public final class Changes {
                 : CatalogChange.newBuilder().setAddWithRate(withRate).build();
     }
 
+    /** Like {@link #add(String, int, long, int)}, for a keyspace that begins with the users of the first one. */
+    public static CatalogChange addWithAuth(String name, int replicas, long quotaBytes, int rate) {
+        var add = CatalogChange.AddWithRate.newBuilder()
+                .setAdd(add(name, replicas, quotaBytes).getAdd())
+                .setRate(rate);
+        return CatalogChange.newBuilder().setAddWithAuth(add).build();
+    }
+
     /** Changes those settings of a keyspace that are not null. */
     public static CatalogChange configure(
             long group, @Nullable Integer replicas, @Nullable Long quotaBytes, @Nullable Integer rate) {

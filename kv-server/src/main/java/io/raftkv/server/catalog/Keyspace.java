@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the replica that has last reported that it leads; 0 if none has, or if it has left
  * @param term the term of that report; 0 until the keyspace has had a leader
  * @param preferred the replica that should take over the leadership; 0 if there is none, or once it has done so
+ * @param copiesAuth whether it begins with the users and roles of the first keyspace
  */
 public record Keyspace(
         long group,
@@ -30,7 +31,8 @@ public record Keyspace(
         List<Assignment> replicas,
         long leader,
         long term,
-        long preferred) {
+        long preferred,
+        boolean copiesAuth) {
 
     /** Copies the collections. */
     public Keyspace {
@@ -102,11 +104,13 @@ public record Keyspace(
                 next,
                 keepsLeader ? leader : 0,
                 term,
-                keepsPreferred ? preferred : 0);
+                keepsPreferred ? preferred : 0,
+                copiesAuth);
     }
 
     Keyspace withSize(int newReplicas, long newQuotaBytes) {
-        return new Keyspace(group, name, newReplicas, newQuotaBytes, founders, replicas, leader, term, preferred);
+        return new Keyspace(
+                group, name, newReplicas, newQuotaBytes, founders, replicas, leader, term, preferred, copiesAuth);
     }
 
     Keyspace withLeadership(long newLeader, long newTerm, long newPreferred) {
@@ -119,6 +123,7 @@ public record Keyspace(
                 replicas,
                 newLeader,
                 newTerm,
-                newPreferred == newLeader ? 0 : newPreferred);
+                newPreferred == newLeader ? 0 : newPreferred,
+                copiesAuth);
     }
 }

@@ -20,7 +20,13 @@ import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.catalog.Machine;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.proto.CatalogAnswer;
 import io.raftkv.server.proto.CatalogChange;
+import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.rights.Access;
+import io.raftkv.server.rights.AuthChanges;
+import io.raftkv.server.rights.AuthState;
+import io.raftkv.server.rights.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +34,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * An operator's requests about keyspaces, on any machine; see {@code keyspaces.proto}. Independent of gRPC, and checks
- * no rights. All methods return at once and are safe for use by any thread. A future fails with a {@link
+ * An operator's requests about keyspaces, on any machine; see {@code keyspaces.proto}. Independent of gRPC. They
+ * need the role root. All methods return at once and are safe for use by any thread. A future fails with a {@link
  * CatalogException} if the request was refused, or like one of {@link io.raftkv.server.kv.ReplicatedStore}.
  */
 public final class KeyspaceAdmin {
@@ -42,21 +48,48 @@ public final class KeyspaceAdmin {
 
     private final FirstKeyspace first;
     private final CommonLevel level;
+    private final Caller caller;
 
-    /** Serves requests with this machine's replica of the first keyspace. */
+    /** Serves requests of this machine itself, with its replica of the first keyspace. */
     public KeyspaceAdmin(FirstKeyspace first) {
+        this(first, new CommonLevel(first.node(), first.requests()), Caller.MEMBER);
+    }
+
+    private KeyspaceAdmin(FirstKeyspace first, CommonLevel level, Caller caller) {
         this.first = first;
-        this.level = new CommonLevel(first.node(), first.requests());
+        this.level = level;
+        this.caller = caller;
+    }
+
+    /** The same for the requests of a client. */
+    public KeyspaceAdmin as(Caller client) {
+        return new KeyspaceAdmin(first, level, client);
     }
 
     /** Adds a keyspace. It serves a moment later. */
     public CompletableFuture<KeyspacePlan> add(AddKeyspaceRequest request) {
-        return add(request, 0);
+        var settings = SetKeyspaceRequest.newBuilder()
+                .setName(request.getName())
+                .setReplicas(request.getReplicas())
+                .setQuotaBytes(request.getQuotaBytes())
+                .setDryRun(request.getDryRun());
+        return add(settings.build(), /* copiesAuth= */ false);
     }
 
-    private CompletableFuture<KeyspacePlan> add(AddKeyspaceRequest request, int rate) {
+    /** Adds a keyspace that begins with the users and roles of the first one. */
+    public CompletableFuture<KeyspacePlan> addWithAuth(SetKeyspaceRequest request) {
+        return level.hasReached(CommonLevel.ALL_CHECKED).thenCompose(all -> {
+            refuseIf(!all, "some members run a version that cannot copy users to a keyspace; upgrade them first");
+            return add(request, /* copiesAuth= */ true);
+        });
+    }
+
+    private CompletableFuture<KeyspacePlan> add(SetKeyspaceRequest request, boolean copiesAuth) {
         int replicas = request.getReplicas() == 0 ? DEFAULT_REPLICAS : request.getReplicas();
-        var change = Changes.add(request.getName(), replicas, request.getQuotaBytes(), rate);
+        int rate = request.getRate();
+        var change = copiesAuth
+                ? Changes.addWithAuth(request.getName(), replicas, request.getQuotaBytes(), rate)
+                : Changes.add(request.getName(), replicas, request.getQuotaBytes(), rate);
         return decide(request.getDryRun(), layout -> {
             Layout next = layout.after(change);
             requireMachines(layout, replicas);
@@ -64,6 +97,13 @@ public final class KeyspaceAdmin {
             steps.add(request.getName() + ": add it, with " + replicas + (replicas == 1 ? " replica" : " replicas"));
             if (rate != 0) {
                 steps.add(request.getName() + ": " + describeRate(rate));
+            }
+            var auth = first.store().auth();
+            if (copiesAuth) {
+                steps.add(request.getName() + ": " + describeCopy(auth));
+            } else if (auth.isEnabled()) {
+                steps.add(request.getName() + ": WARNING: it is open to everyone, although default requires users;"
+                        + " enable authentication in it, or add it with --copy-auth instead");
             }
             if (request.getDryRun()) {
                 long group = keyspace(next, request.getName()).group();
@@ -81,16 +121,21 @@ public final class KeyspaceAdmin {
     public CompletableFuture<KeyspacePlan> set(SetKeyspaceRequest request) {
         return level.hasReached(CommonLevel.KEYSPACE_SETTINGS).thenCompose(all -> {
             refuseIf(!all, "some members run a version that cannot change or limit a keyspace; upgrade them first");
-            if (!request.getAdd()) {
-                return decide(request.getDryRun(), layout -> configure(layout, request));
-            }
-            var plain = AddKeyspaceRequest.newBuilder()
-                    .setName(request.getName())
-                    .setReplicas(request.getReplicas())
-                    .setQuotaBytes(request.getQuotaBytes())
-                    .setDryRun(request.getDryRun());
-            return add(plain.build(), request.getRate());
+            return request.getAdd()
+                    ? add(request, /* copiesAuth= */ false)
+                    : decide(request.getDryRun(), layout -> configure(layout, request));
         });
+    }
+
+    private String describeCopy(AuthState auth) {
+        int bytes = AuthChanges.copyOf(auth).getSerializedSize();
+        refuseIf(
+                bytes > first.requests().maxRequestBytes(),
+                "the users and roles of default have " + bytes + " bytes, too many to copy; raise --max-request-bytes"
+                        + " on all members");
+        return auth.isEnabled()
+                ? "copy the users and roles of default, and require a user"
+                : "copy the users and roles of default; like default, it is open to everyone";
     }
 
     private static Decision configure(Layout layout, SetKeyspaceRequest request) {
@@ -224,13 +269,21 @@ public final class KeyspaceAdmin {
                             .build();
                     return isDryRun
                             ? CompletableFuture.completedFuture(plan)
-                            : first.record(decided.change()).thenApply(recorded -> plan);
+                            : record(decided.change()).thenApply(recorded -> plan);
                 });
     }
 
+    private CompletableFuture<Void> record(CatalogChange change) {
+        var request = InternalRequest.newBuilder().setChangeCatalog(change).build();
+        return level.proposeAs(caller, request, CatalogAnswer.class).thenAccept(CatalogException::throwIfRefused);
+    }
+
     private <T> CompletableFuture<T> withLayout(Function<Layout, T> question) {
-        return first.requests()
-                .read(() -> question.apply(new Layout(first.store().catalog(), first.machineNames())));
+        return first.requests().read(() -> {
+            var layout = new Layout(first.store().catalog(), first.machineNames());
+            new Access(first.store().auth(), caller).requireRoot();
+            return question.apply(layout);
+        });
     }
 
     /** The plan if all machines had reported, and nothing had to wait for its turn. */

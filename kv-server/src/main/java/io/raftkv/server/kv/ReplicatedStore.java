@@ -24,7 +24,7 @@ import io.raftkv.server.proto.ClaimMemberAnswer;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.proto.OpenSession;
-import io.raftkv.server.proto.RetireMember;
+import io.raftkv.server.rights.Access;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
@@ -146,7 +146,7 @@ public final class ReplicatedStore {
     }
 
     /**
-     * Opens a session, in which a client can safely repeat its writes.
+     * Opens a session for this member itself, in which it can safely repeat its writes.
      *
      * @param id a random number
      */
@@ -310,12 +310,6 @@ public final class ReplicatedStore {
         return readNow(store::memberAttributes);
     }
 
-    /** Marks an id as retired on all members, so that no other member ever gets it. */
-    public CompletableFuture<RetireMember> retire(long id) {
-        var request = RetireMember.newBuilder().setId(id);
-        return propose(InternalRequest.newBuilder().setRetireMember(request).build(), RetireMember.class);
-    }
-
     /**
      * Claims a member id for a server that starts for the first time, and stores its attributes on all members.
      *
@@ -337,6 +331,28 @@ public final class ReplicatedStore {
         return node.read(RequestTimes.ofRead());
     }
 
+    /** A permission that a caller needs. */
+    @FunctionalInterface
+    public interface Requirement {
+        /** Throws if the caller lacks it. */
+        void check(Access access) throws KvException;
+    }
+
+    /** Checks the caller against the latest users and roles. Fails if this member cannot find out what they are. */
+    public CompletableFuture<Caller> require(Requirement requirement) {
+        return caller.equals(Caller.MEMBER)
+                ? CompletableFuture.completedFuture(caller)
+                : read(() -> {
+                    requirement.check(new Access(store.auth(), caller));
+                    return caller;
+                });
+    }
+
+    /** The maximum size of a request in the log, in bytes. */
+    public int maxRequestBytes() {
+        return maxRequestBytes;
+    }
+
     private <T extends Message> CompletableFuture<T> write(
             InternalRequest request, Class<T> responseType, AnswerRoom room) {
         try {
@@ -352,7 +368,7 @@ public final class ReplicatedStore {
     }
 
     /**
-     * Proposes a request to the cluster, without the caller. Completes when this member has applied it.
+     * Proposes a request of this member itself, or one that carries its caller already. Completes when this member has applied it.
      *
      * @param responseType the type of the response, see {@link io.raftkv.server.state.ApplyBatch}
      */

@@ -63,8 +63,8 @@ public final class Leases {
         this.lessor = lessor;
         this.random = random;
         this.minTtl = Math.ceilDiv(electionTimeout.toMillis() * 3, 2_000);
-        this.renewals = new Renewals(ids -> replicated.propose(
-                InternalRequest.newBuilder().setRenewLeases(ids).build(), RenewLeasesAnswer.class));
+        this.renewals = new Renewals((caller, ids) -> level.proposeAs(
+                caller, InternalRequest.newBuilder().setRenewLeases(ids).build(), RenewLeasesAnswer.class));
     }
 
     /** Like {@link #grant(LeaseGrantRequest, Caller)}, for the member itself. */
@@ -104,23 +104,23 @@ public final class Leases {
 
     /** Renews a lease for its full TTL. Completes with the TTL in seconds, or with 0 if the lease does not exist. */
     public CompletableFuture<Long> keepAlive(long id) {
-        return onceKnown(() -> renewals.renew(id));
+        return keepAlive(id, Caller.MEMBER);
     }
 
     /**
-     * Like {@link #keepAlive(long)}, for a caller who needs the right to write the lease's keys. This is checked against
-     * what this member has applied, because a renewal neither reads nor changes a key.
+     * Like {@link #keepAlive(long)}, for a caller who needs the right to write the lease's keys. That is checked when the
+     * renewal is applied, and also beforehand, because members of earlier releases apply it unchecked.
      */
     public CompletableFuture<Long> keepAlive(long id, Caller caller) {
         if (!store.auth().isEnabled()) {
-            return keepAlive(id);
+            return onceKnown(() -> renewals.renew(id, caller));
         }
         return replicated
                 .readNow(() -> {
                     store.requireWriteOfLease(id, caller);
                     return id;
                 })
-                .thenCompose(this::keepAlive);
+                .thenCompose(permitted -> onceKnown(() -> renewals.renew(id, caller)));
     }
 
     /** The remaining time of a lease and, if requested, its keys, which the caller then needs the right to read. */

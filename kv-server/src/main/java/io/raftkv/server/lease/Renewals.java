@@ -1,36 +1,44 @@
 package io.raftkv.server.lease;
 
+import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.RenewLeases;
 import io.raftkv.server.proto.RenewLeasesAnswer;
+import io.raftkv.server.rights.Caller;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 
 /**
- * Renews leases together. While a log entry with renewals is being committed, further renewals are collected for the
- * next entry, so keeping a hundred thousand leases alive takes few entries. Thread-safe.
+ * Renews leases together. While log entries with renewals are being committed, further renewals are collected for the
+ * next round, so keeping a hundred thousand leases alive takes few entries. An entry has one caller, so a round has an
+ * entry for each. Thread-safe.
  */
 final class Renewals {
-    private static final int MAX_PER_ENTRY = 10_000;
 
-    private final Function<RenewLeases, CompletableFuture<RenewLeasesAnswer>> propose;
-    private final Map<Long, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
+    private static final int MAX_PER_ROUND = 10_000;
+
+    private record Renewal(Caller caller, long id) {}
+
+    private final BiFunction<Caller, RenewLeases, CompletableFuture<RenewLeasesAnswer>> propose;
+    private final Map<Renewal, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
     private boolean isUnderWay;
 
-    Renewals(Function<RenewLeases, CompletableFuture<RenewLeasesAnswer>> propose) {
+    Renewals(BiFunction<Caller, RenewLeases, CompletableFuture<RenewLeasesAnswer>> propose) {
         this.propose = propose;
     }
 
     /**
-     * Renews a lease. Completes with its TTL in seconds, or with 0 if the lease does not exist. Fails like a proposal.
+     * Renews a lease. Completes with its TTL in seconds, or with 0 if the lease does not exist. Fails like a proposal,
+     * also if the caller may not write the keys of the lease.
      */
-    CompletableFuture<Long> renew(long id) {
+    CompletableFuture<Long> renew(long id, Caller caller) {
         CompletableFuture<Long> answer;
         synchronized (this) {
-            answer = waiting.computeIfAbsent(id, unused -> new CompletableFuture<>());
+            answer = waiting.computeIfAbsent(new Renewal(caller, id), unused -> new CompletableFuture<>());
             if (isUnderWay) {
                 return answer;
             }
@@ -41,34 +49,47 @@ final class Renewals {
     }
 
     private void proposeWaiting() {
-        Map<Long, CompletableFuture<Long>> renewed;
-        synchronized (this) {
-            renewed = new LinkedHashMap<>();
-            var next = waiting.entrySet().iterator();
-            while (next.hasNext() && renewed.size() < MAX_PER_ENTRY) {
-                var one = next.next();
-                renewed.put(one.getKey(), one.getValue());
-                next.remove();
-            }
-            isUnderWay = !renewed.isEmpty();
-        }
-        if (!renewed.isEmpty()) {
+        var round = takeRound();
+        var open = new AtomicInteger(round.size());
+        round.forEach((caller, renewed) -> {
             var request = RenewLeases.newBuilder().addAllIds(renewed.keySet()).build();
-            var unused = propose.apply(request).whenComplete((answer, failure) -> {
-                proposeWaiting();
-                answer(List.copyOf(renewed.values()), answer, failure);
+            var unused = propose.apply(caller, request).whenComplete((answer, failure) -> {
+                if (open.decrementAndGet() == 0) {
+                    proposeWaiting();
+                }
+                if (answer == null) {
+                    renewed.values().forEach(each -> each.completeExceptionally(failure));
+                } else {
+                    answer(renewed, answer);
+                }
             });
-        }
+        });
     }
 
-    private static void answer(
-            List<CompletableFuture<Long>> renewed, @Nullable RenewLeasesAnswer answer, @Nullable Throwable failure) {
-        for (int i = 0; i < renewed.size(); i++) {
-            if (answer == null) {
-                renewed.get(i).completeExceptionally(failure);
-            } else {
-                renewed.get(i).complete(answer.getTtls(i));
-            }
+    /** The oldest waiting renewals, by caller and lease. */
+    private synchronized Map<Caller, Map<Long, CompletableFuture<Long>>> takeRound() {
+        var round = new LinkedHashMap<Caller, Map<Long, CompletableFuture<Long>>>();
+        var next = waiting.entrySet().iterator();
+        for (int taken = 0; taken < MAX_PER_ROUND && next.hasNext(); taken++) {
+            var one = next.next();
+            round.computeIfAbsent(one.getKey().caller(), first -> new LinkedHashMap<>())
+                    .put(one.getKey().id(), one.getValue());
+            next.remove();
         }
+        isUnderWay = !round.isEmpty();
+        return round;
+    }
+
+    private static void answer(Map<Long, CompletableFuture<Long>> renewed, RenewLeasesAnswer answer) {
+        var denied = Set.copyOf(answer.getDeniedList());
+        var ttls = answer.getTtlsList().iterator();
+        renewed.forEach((id, outcome) -> {
+            long ttl = ttls.next();
+            if (denied.contains(id)) {
+                outcome.completeExceptionally(new KvException(KvError.PERMISSION_DENIED));
+            } else {
+                outcome.complete(ttl);
+            }
+        });
     }
 }

@@ -97,7 +97,7 @@ public final class Admission {
 
     /** Removes a member. The id of the cluster shows which cluster is meant, so the request needs no token. */
     public CompletableFuture<Roster> dismiss(DismissRequest request) {
-        return CompletableFuture.completedFuture(request).thenCompose(unchecked -> {
+        return enlistment.directory().latest().thenCompose(roster -> {
             requireTrust();
             if (request.getClusterId() != identity.clusterId()) {
                 throw new RefusedException("this server is " + identity);
@@ -116,9 +116,7 @@ public final class Admission {
         if (urls.size() > 1) {
             throw new MemberException(MemberError.INVALID_URLS);
         }
-        if (newcomer.getAdds() || newcomer.getReplacedId() != 0) {
-            requireTrust();
-        }
+
         limited(() -> requireAt(urls.getFirst(), newcomer));
     }
 
@@ -155,7 +153,10 @@ public final class Admission {
         }
     }
 
-    /** Where only root may change the members, no tool or server does so unless the operator has allowed it. */
+    /**
+     * Where only root may change the members, no tool or server does so unless the operator has allowed it. Must follow
+     * a linearizable read, because this member may have missed that users are required.
+     */
     private void requireTrust() {
         boolean knowsPeers = config.peerSecurity() instanceof PeerSecurity.Tls tls
                 && tls.clientAuth() == PeerSecurity.ClientAuth.REQUIRED;
@@ -167,6 +168,9 @@ public final class Admission {
     }
 
     private CompletableFuture<Enlistment.Answer> enlist(NewcomerRequest newcomer, Roster roster) {
+        if (newcomer.getAdds() || newcomer.getReplacedId() != 0) {
+            requireTrust();
+        }
         var urls = PeerUrls.canonical(newcomer.getPeerUrlsList());
         requireFittingName(newcomer.getName(), urls, roster);
         if (roster.findByPeerUrl(urls) == null && newcomer.getAdds()) {

@@ -1,9 +1,12 @@
 package io.raftkv.server.members;
 
+import com.google.protobuf.Message;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.rights.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -32,8 +35,11 @@ public final class CommonLevel {
     /** The rate of a keyspace, and changes of its quota and its number of replicas. */
     public static final int KEYSPACE_SETTINGS = 6;
 
+    /** Every kind of request is checked when it is applied, and a keyspace can copy the users of the first one. */
+    public static final int ALL_CHECKED = 7;
+
     /** The level of this release. */
-    public static final int OWN = KEYSPACE_SETTINGS;
+    public static final int OWN = ALL_CHECKED;
 
     private final RaftNode<?> node;
     private final ReplicatedStore store;
@@ -49,6 +55,24 @@ public final class CommonLevel {
     public <T> CompletableFuture<T> ifReached(int level, KvError refusal, Supplier<CompletableFuture<T>> request) {
         return hasReached(level)
                 .thenCompose(all -> all ? request.get() : CompletableFuture.failedFuture(new KvException(refusal)));
+    }
+
+    /**
+     * Proposes a request of a kind that is not {@linkplain Caller#isAlwaysChecked always checked}, with its caller.
+     * Earlier releases would apply it even if the newer ones refuse it. So during an upgrade it is logged without the
+     * caller, after a check against the latest users and roles.
+     */
+    public <T extends Message> CompletableFuture<T> proposeAs(
+            Caller caller, InternalRequest request, Class<T> responseType) {
+        var client = store.as(caller);
+        if (caller.equals(Caller.MEMBER)) {
+            return store.propose(request, responseType);
+        }
+        return hasReached(ALL_CHECKED)
+                .thenCompose(all -> all
+                        ? client.proposeAsCaller(request, responseType)
+                        : client.require(access -> access.require(request))
+                                .thenCompose(permitted -> store.propose(request, responseType)));
     }
 
     /** Whether all members have reached a level. A member that has never run counts as one of this release. */

@@ -8,12 +8,18 @@ import io.raftkv.raft.node.RaftNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Changes the Raft configuration. Waits while another change is in progress, and finds out the outcome of a change
  * whose leader was lost, for example because the change removed the leader.
+ *
+ * @param permission is asked before each attempt, and fails if the change must not be made
  */
-record ConfigurationChange(RaftNode<?> node, Function<Duration, CompletableFuture<Void>> timer) {
+record ConfigurationChange(
+        RaftNode<?> node,
+        Function<Duration, CompletableFuture<Void>> timer,
+        Supplier<CompletableFuture<?>> permission) {
 
     /** With pauses of 100 ms, about as long as a request may take. */
     private static final int ATTEMPTS = 60;
@@ -31,7 +37,8 @@ record ConfigurationChange(RaftNode<?> node, Function<Duration, CompletableFutur
 
     private CompletableFuture<Configuration> attempt(
             MembershipChange change, MemberError ifImpossible, int attemptsLeft) {
-        return node.changeMembers(change).exceptionallyCompose(failure -> {
+        var changed = permission.get().thenCompose(permitted -> node.changeMembers(change));
+        return changed.exceptionallyCompose(failure -> {
             var cause = RaftNode.causeOf(failure);
             return switch (cause) {
                 case RaftException.ChangeRefused refused

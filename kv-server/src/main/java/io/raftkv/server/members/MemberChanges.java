@@ -4,6 +4,10 @@ import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.proto.RetireMember;
+import io.raftkv.server.rights.Access;
+import io.raftkv.server.rights.Caller;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,9 +21,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Two requests that are checked at the same time do not see each other, so two members can be added with the same
  * peer URL. This does not harm the cluster, because only one server can be reached there. Remove the other member.
  *
+ * <p>The caller of {@code store} needs the role root. A configuration takes effect when it is appended (D 4.1), so it
+ * cannot be refused when it is applied. Instead, each attempt to append it directly follows a check against the latest
+ * users and roles.
+ *
  * <p>Safe for use by any thread; nothing blocks. The futures fail with a {@link MemberException}, or with a {@link
  * io.raftkv.raft.node.RaftException} if the cluster could not make the change.
  *
+ * @param level must be that of {@code store}'s member
  * @param ids creates the ids of new members
  * @param maxLearners the maximum number of learners, not counting members that will vote as soon as they have
  *     caught up
@@ -30,6 +39,7 @@ public record MemberChanges(
         RaftNode<?> node,
         MemberDirectory directory,
         ReplicatedStore store,
+        CommonLevel level,
         MemberIds ids,
         int maxLearners,
         MembershipChange.Safety safety) {
@@ -48,6 +58,11 @@ public record MemberChanges(
      */
     public record Added(Member member, Roster roster) {}
 
+    /** The same changes at the request of a client. */
+    public MemberChanges as(Caller client) {
+        return new MemberChanges(node, directory, store.as(client), level, ids, maxLearners, safety);
+    }
+
     /**
      * Adds a member.
      *
@@ -55,7 +70,7 @@ public record MemberChanges(
      * @param role {@link Member.Role#LEARNER}; with any other role the member votes as soon as it has caught up
      */
     public CompletableFuture<Added> add(List<String> peerUrls, Member.Role role) {
-        return directory.latest().thenCompose(roster -> {
+        return latest().thenCompose(roster -> {
             var urls = PeerUrls.canonical(peerUrls);
             if (roster.findByPeerUrl(urls) != null) {
                 throw new MemberException(MemberError.PEER_URLS_EXIST);
@@ -76,10 +91,10 @@ public record MemberChanges(
 
     /** Removes a member, which may be the leader or this one. */
     public CompletableFuture<Roster> remove(long id) {
-        return directory.latest().thenCompose(roster -> {
+        return latest().thenCompose(roster -> {
             roster.require(id);
             requireAnotherVoter(roster, id);
-            return store.retire(id)
+            return retire(id)
                     .thenCompose(retired -> directory.timer().apply(NOTICE))
                     .thenCompose(noticed -> make(change(new Step.Remove(id)), MemberError.NOT_FOUND));
         });
@@ -87,7 +102,7 @@ public record MemberChanges(
 
     /** Changes the peer URLs of a member. */
     public CompletableFuture<Roster> move(long id, List<String> peerUrls) {
-        return directory.latest().thenCompose(roster -> {
+        return latest().thenCompose(roster -> {
             roster.require(id);
             var urls = PeerUrls.canonical(peerUrls);
             var there = roster.findByPeerUrl(urls);
@@ -100,7 +115,7 @@ public record MemberChanges(
 
     /** Turns a learner that has caught up into a voter. */
     public CompletableFuture<Roster> promote(long id) {
-        return directory.latest().thenCompose(roster -> {
+        return latest().thenCompose(roster -> {
             if (roster.require(id).role() == Member.Role.VOTER) {
                 throw new MemberException(MemberError.NOT_A_LEARNER);
             }
@@ -125,7 +140,7 @@ public record MemberChanges(
     }
 
     private CompletableFuture<Added> replace(Function<Roster, @Nullable Member> choice) {
-        return directory.latest().thenCompose(roster -> {
+        return latest().thenCompose(roster -> {
             var former = choice.apply(roster);
             if (former == null) {
                 throw new MemberException(MemberError.NOT_FOUND);
@@ -133,7 +148,7 @@ public record MemberChanges(
             requireAnotherVoter(roster, former.id());
             long id = ids.draw(former.peerUrls(), roster);
             var change = MembershipChange.of(new Step.Remove(former.id()), substitute(id, former));
-            return store.retire(former.id())
+            return retire(former.id())
                     .thenCompose(retired -> make(change, MemberError.NOT_FOUND))
                     .thenApply(after -> new Added(after.require(id), after));
         });
@@ -148,12 +163,28 @@ public record MemberChanges(
         };
     }
 
+    /** The check follows the read, so that a client without the permission learns nothing about the members. */
+    private CompletableFuture<Roster> latest() {
+        return directory.latest().thenCompose(roster -> permitted().thenApply(caller -> roster));
+    }
+
+    private CompletableFuture<Caller> permitted() {
+        return store.require(Access::requireRoot);
+    }
+
+    /** Marks an id as retired on all members, so that no other member ever gets it. */
+    private CompletableFuture<RetireMember> retire(long id) {
+        var request = InternalRequest.newBuilder()
+                .setRetireMember(RetireMember.newBuilder().setId(id));
+        return level.proposeAs(store.caller(), request.build(), RetireMember.class);
+    }
+
     private MembershipChange change(Step step) {
         return new MembershipChange(List.of(step), safety);
     }
 
     private CompletableFuture<Roster> make(MembershipChange change, MemberError ifImpossible) {
-        return new ConfigurationChange(node, directory.timer())
+        return new ConfigurationChange(node, directory.timer(), this::permitted)
                 .make(change, ifImpossible)
                 .thenCompose(directory::after);
     }

@@ -37,7 +37,9 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
         ALARMS(4),
         AUTH(5),
         CATALOG(6),
-        KEYSPACE_SETTINGS(7);
+        KEYSPACE_SETTINGS(7),
+        /** An earlier release would open a keyspace to everyone before it has copied its users. */
+        COPIED_AUTH(8);
 
         private final long version;
 

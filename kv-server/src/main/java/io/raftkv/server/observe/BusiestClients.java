@@ -28,7 +28,7 @@ public final class BusiestClients {
     private static final int MAX_NAME_LENGTH = 100;
     private static final long PERIOD_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private record Source(@Nullable InetAddress address, String name) {}
+    private record Source(@Nullable InetAddress address, String keyspace, String name) {}
 
     private record Period(long begin, Map<Source, LongAdder> counts, LongAdder total) {
         Period(long begin) {
@@ -66,7 +66,7 @@ public final class BusiestClients {
         var period = now - current.begin() < PERIOD_NANOS ? current : advance(now);
         period.total().increment();
         var address = client.address();
-        var source = new Source(address == null ? null : address.getAddress(), client.name());
+        var source = new Source(address == null ? null : address.getAddress(), client.keyspace(), client.name());
         var count = period.counts().get(source);
         if (count != null) {
             count.increment();
@@ -110,6 +110,8 @@ public final class BusiestClients {
                 .limit(MAX_NAME_LENGTH)
                 .forEach(each -> name.appendCodePoint(Character.isISOControl(each) ? '?' : each));
         var address = source.address();
-        return Tags.of("address", address == null ? "" : NetUtil.toAddressString(address), "user", name.toString());
+        return Tags.of("address", address == null ? "" : NetUtil.toAddressString(address))
+                .and("keyspace", source.keyspace())
+                .and("user", name.toString());
     }
 }

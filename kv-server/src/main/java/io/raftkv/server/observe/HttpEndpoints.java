@@ -2,6 +2,7 @@ package io.raftkv.server.observe;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,6 +59,13 @@ public final class HttpEndpoints {
     /** The same pages, for a server with several keyspaces. */
     public HttpEndpoints with(Keyspaces others) {
         return new HttpEndpoints(pages, others);
+    }
+
+    /** The same pages, for the port of one keyspace. */
+    public HttpEndpoints onPortOf(String keyspace) {
+        var own = new HashMap<>(pages);
+        own.replaceAll((path, page) -> page.onPortOf(keyspace));
+        return new HttpEndpoints(own, keyspaces);
     }
 
     /** Like {@link #answer(String, String)}, for the keyspace that the headers select. */

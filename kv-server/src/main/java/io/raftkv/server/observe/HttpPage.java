@@ -18,4 +18,9 @@ public interface HttpPage {
      * @param query the query without the leading {@code ?}; empty if there is none
      */
     CompletionStage<HttpAnswer> answer(String query);
+
+    /** This page for the port of one keyspace, whose clients must learn nothing about the other keyspaces. */
+    default HttpPage onPortOf(String keyspace) {
+        return this;
+    }
 }

@@ -95,7 +95,12 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
     /** Requires the right to write all keys of a lease, because the end of the lease deletes them. */
     public void requireWriteOfLease(long lease) throws KvException {
         requireUser();
-        require(isRoot() || containsAllOf(lease, state.rightsOf(caller.user()).writable()));
+        require(mayWriteLease(lease));
+    }
+
+    /** Whether the caller, who has passed {@link #requireUser}, may write all keys of a lease. */
+    public boolean mayWriteLease(long lease) {
+        return isRoot() || containsAllOf(lease, state.rightsOf(caller.user()).writable());
     }
 
     /** Requires the right to read all keys of a lease. */
@@ -129,9 +134,13 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
             case PUT -> require(request.getPut());
             case DELETE_RANGE -> require(request.getDeleteRange());
             case TXN -> require(request.getTxn());
-            case GRANT_LEASE -> requireUser();
+            case GRANT_LEASE, OPEN_SESSION -> requireUser();
+            case RENEW_LEASES -> requireUser(); // each lease is checked when it is renewed
             case REVOKE_LEASE -> requireWriteOfLease(request.getRevokeLease().getID());
             case COMPACTION,
+                    ALARM,
+                    CHANGE_CATALOG,
+                    RETIRE_MEMBER,
                     AUTH_ENABLE,
                     AUTH_DISABLE,
                     USER_ADD,
@@ -143,12 +152,8 @@ public record Access(AuthState state, Caller caller, AttachedKeys leases) {
                     ROLE_DELETE,
                     ROLE_GRANT_PERMISSION,
                     ROLE_REVOKE_PERMISSION -> requireRoot();
-            case MEMBER_ATTRIBUTES, RETIRE_MEMBER, CLAIM_MEMBER, JUDGE_LEASES, SET_TOKEN_KEY -> {
-                // Only members propose these.
-            }
-            case RENEW_LEASES, OPEN_SESSION, ALARM, CHANGE_CATALOG -> {
-                // Checked by the member that proposes them, because they neither read nor change any key.
-            }
+            case MEMBER_ATTRIBUTES, CLAIM_MEMBER, JUDGE_LEASES, SET_TOKEN_KEY, COPY_AUTH ->
+                require(false); // only members may propose these
             case SESSION_WRITE -> {
                 // Its write is checked when it is executed.
             }

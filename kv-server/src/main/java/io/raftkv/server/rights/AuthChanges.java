@@ -13,12 +13,15 @@ import io.raftkv.client.proto.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.raftkv.server.mvcc.Interval;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.proto.AuthSettings;
+import io.raftkv.server.proto.CopyAuth;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.StoredUser;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Executes the requests that change users, roles, and whether clients need a user. The caller's right is checked before. */
@@ -53,6 +56,7 @@ public final class AuthChanges {
             case ROLE_GRANT_PERMISSION -> grantPermission(state, request.getRoleGrantPermission());
             case ROLE_REVOKE_PERMISSION -> revokePermission(state, request.getRoleRevokePermission());
             case SET_TOKEN_KEY -> setTokenKey(state, request.getSetTokenKey().getKey());
+            case COPY_AUTH -> state.isInitial() ? from(request.getCopyAuth()) : state;
             default -> throw new IllegalArgumentException("not about users or roles: " + request.getRequestCase());
         };
     }
@@ -85,6 +89,25 @@ public final class AuthChanges {
         return state.isEnabled() && state.tokenKey().isEmpty()
                 ? state.with(state.settings().toBuilder().setTokenKey(key))
                 : state;
+    }
+
+    /** The request that gives a new keyspace the users and roles of {@code source}. Tokens are not valid in both. */
+    public static InternalRequest copyOf(AuthState source) {
+        var copy = CopyAuth.newBuilder()
+                .setEnabled(source.isEnabled())
+                .setRevision(source.revision())
+                .addAllUsers(source.users().values())
+                .addAllRoles(source.roles().values());
+        return Caller.MEMBER.sign(InternalRequest.newBuilder().setCopyAuth(copy).build());
+    }
+
+    private static AuthState from(CopyAuth copy) {
+        var users = new TreeMap<String, StoredUser>();
+        copy.getUsersList().forEach(user -> users.put(user.getUser().getName().toStringUtf8(), user));
+        var roles = new TreeMap<String, Role>();
+        copy.getRolesList().forEach(role -> roles.put(role.getName().toStringUtf8(), role));
+        var settings = AuthSettings.newBuilder().setEnabled(copy.getEnabled()).setRevision(copy.getRevision());
+        return new AuthState(settings.build(), users, roles);
     }
 
     // Users.

@@ -57,6 +57,11 @@ public final class AuthState {
         return settings.getChangedAt();
     }
 
+    /** Whether no log entry has ever changed the users, the roles or the settings. */
+    public boolean isInitial() {
+        return changedAt() == 0;
+    }
+
     /** The key that signs simple tokens, empty if there is none yet. */
     public ByteString tokenKey() {
         return settings.getTokenKey();

@@ -37,17 +37,40 @@ public record Caller(String user, long revision, Kind kind) {
         return new Caller(user, revision, Kind.CLIENT);
     }
 
-    /** The caller in a log entry. Entries of older releases have none, and their clients had no users. */
-    public static Caller of(io.raftkv.server.proto.Caller logged) {
+    /** Who has made the request in a log entry. */
+    public static Caller of(InternalRequest entry) {
+        if (!entry.hasCaller()) {
+            return isAlwaysChecked(entry) ? ANONYMOUS : MEMBER;
+        }
+        var logged = entry.getCaller();
         return logged.getIsMember() ? MEMBER : of(logged.getUser(), logged.getAuthRevision());
     }
 
-    /** The same request, with this caller. Costs nothing for a client without a user. */
+    /**
+     * Whether every release with users checks a request of this kind when it applies it. Earlier releases have logged
+     * the other kinds without a caller and applied them unchecked, so a member that replays them must do the same.
+     */
+    public static boolean isAlwaysChecked(InternalRequest request) {
+        return switch (request.getRequestCase()) {
+            case MEMBER_ATTRIBUTES,
+                    RETIRE_MEMBER,
+                    CLAIM_MEMBER,
+                    RENEW_LEASES,
+                    JUDGE_LEASES,
+                    OPEN_SESSION,
+                    ALARM,
+                    SET_TOKEN_KEY,
+                    CHANGE_CATALOG -> false;
+            default -> true;
+        };
+    }
+
+    /** The same request, with this caller. Costs nothing for the writes of a client without a user. */
     public InternalRequest sign(InternalRequest request) {
         if (kind == Kind.MEMBER) {
             return request.toBuilder().setCaller(LOGGED_MEMBER).build();
         }
-        if (user.isEmpty()) {
+        if (user.isEmpty() && isAlwaysChecked(request)) {
             return request;
         }
         var caller = io.raftkv.server.proto.Caller.newBuilder().setUser(user).setAuthRevision(revision);

@@ -130,7 +130,8 @@ public final class ActiveAlarms {
                     ROLE_DELETE,
                     ROLE_GRANT_PERMISSION,
                     ROLE_REVOKE_PERMISSION,
-                    SET_TOKEN_KEY -> false;
+                    SET_TOKEN_KEY,
+                    COPY_AUTH -> false;
             case OPEN_SESSION, SESSION_WRITE -> false; // the write itself is checked when it is executed
         };
     }

@@ -33,7 +33,6 @@ import io.raftkv.server.mvcc.RecentVersions;
 import io.raftkv.server.mvcc.RevisionWriter;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.mvcc.TxnRunner;
-import io.raftkv.server.proto.Caller;
 import io.raftkv.server.proto.CatalogAnswer;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.ClaimMember;
@@ -49,6 +48,7 @@ import io.raftkv.server.proto.RetireMember;
 import io.raftkv.server.rights.Access;
 import io.raftkv.server.rights.AuthChanges;
 import io.raftkv.server.rights.AuthState;
+import io.raftkv.server.rights.Caller;
 import io.raftkv.server.store.LateCursor;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.Transaction;
@@ -112,19 +112,15 @@ public final class ApplyBatch implements AutoCloseable {
         this.deletesPerStep = deletesPerStep;
     }
 
-    /**
-     * Refuses a request that its caller may not make, according to the users and roles as of this request.
-     *
-     * @param caller the caller in the log entry
-     */
+    /** Refuses a request that its caller may not make, according to the users and roles as of this request. */
     void requireAccess(Caller caller, InternalRequest request) throws KvException {
         if (auth.isEnabled()) {
-            new Access(
-                            auth,
-                            io.raftkv.server.rights.Caller.of(caller),
-                            (lease, from) -> LeaseRecords.firstKey(transaction, lease, from))
-                    .require(request);
+            accessOf(caller).require(request);
         }
+    }
+
+    private Access accessOf(Caller caller) {
+        return new Access(auth, caller, (lease, from) -> LeaseRecords.firstKey(transaction, lease, from));
     }
 
     /**
@@ -153,6 +149,9 @@ public final class ApplyBatch implements AutoCloseable {
             catalog = next;
             if (change.hasConfigure() || change.hasAddWithRate()) {
                 format = format.atLeast(StoreState.Format.KEYSPACE_SETTINGS);
+            }
+            if (change.hasAddWithAuth()) {
+                format = format.atLeast(StoreState.Format.COPIED_AUTH);
             }
             return CatalogAnswer.getDefaultInstance();
         } catch (CatalogException refused) {
@@ -247,15 +246,18 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     /**
-     * Renews leases for their full TTL.
+     * Renews leases for their full TTL, except those with keys that the caller may not write.
      *
      * @param index the log index of the request
      */
-    public RenewLeasesAnswer renew(RenewLeases request, long index) {
+    public RenewLeasesAnswer renew(RenewLeases request, Caller caller, long index) {
         var answer = RenewLeasesAnswer.newBuilder();
+        var access = accessOf(caller);
         for (long id : request.getIdsList()) {
             var lease = leases.get(id);
-            if (lease != null) {
+            if (!access.mayWriteLease(id)) {
+                answer.addDenied(id);
+            } else if (lease != null) {
                 leases.record(lease.renewedAt(index));
             }
             answer.addTtls(lease == null ? 0 : lease.ttlSeconds());

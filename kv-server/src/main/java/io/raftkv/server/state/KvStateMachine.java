@@ -15,11 +15,11 @@ import io.raftkv.server.mvcc.GrowingAnswer;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.RequestChecker;
-import io.raftkv.server.proto.Caller;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.SessionOutcome;
 import io.raftkv.server.proto.SessionWrite;
+import io.raftkv.server.rights.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -152,7 +152,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
     private static KvResult apply(ApplyBatch batch, InternalRequest request, long index, GrowingAnswer answer) {
         try {
-            Message response = execute(batch, request.getCaller(), request, index, answer);
+            Message response = execute(batch, Caller.of(request), request, index, answer);
             return answer.isWanted() ? new KvResult.Done(response) : UNANSWERED;
         } catch (KvException e) {
             return new KvResult.Refused(e.error());
@@ -174,7 +174,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
             case CLAIM_MEMBER -> batch.claim(request.getClaimMember());
             case GRANT_LEASE -> batch.grant(request.getGrantLease(), index);
             case REVOKE_LEASE -> batch.revoke(request.getRevokeLease());
-            case RENEW_LEASES -> batch.renew(request.getRenewLeases(), index);
+            case RENEW_LEASES -> batch.renew(request.getRenewLeases(), caller, index);
             case JUDGE_LEASES -> batch.judge(request.getJudgeLeases());
             case OPEN_SESSION -> batch.open(request.getOpenSession(), index);
             case SESSION_WRITE -> executeOnce(batch, caller, request.getSessionWrite(), index, answer);
@@ -191,7 +191,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
                     ROLE_DELETE,
                     ROLE_GRANT_PERMISSION,
                     ROLE_REVOKE_PERMISSION,
-                    SET_TOKEN_KEY -> batch.changeAuth(request, index);
+                    SET_TOKEN_KEY,
+                    COPY_AUTH -> batch.changeAuth(request, index);
             case REQUEST_NOT_SET -> throw new IllegalStateException("decoding refuses empty requests");
         };
     }

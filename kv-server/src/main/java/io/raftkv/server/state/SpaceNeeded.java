@@ -41,8 +41,8 @@ public final class SpaceNeeded {
                     ROLE_DELETE,
                     ROLE_GRANT_PERMISSION,
                     ROLE_REVOKE_PERMISSION,
-                    SET_TOKEN_KEY ->
-                0; // an operator must be able to log in, and to lock out a client that fills the disk
+                    SET_TOKEN_KEY,
+                    COPY_AUTH -> 0; // an operator must be able to log in, and to lock out a client that fills the disk
         };
     }
 

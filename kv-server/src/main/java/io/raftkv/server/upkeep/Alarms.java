@@ -9,6 +9,8 @@ import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.rights.Access;
+import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,14 +33,22 @@ public record Alarms(ReplicatedStore replicated, MvccStore store, CommonLevel le
         }
     }
 
-    /** Processes a client's request. Listing is linearizable, so it shows an alarm that was just raised or cleared. */
-    public CompletableFuture<AlarmResponse> request(AlarmRequest request) {
-        return request.getAction() == AlarmRequest.AlarmAction.GET
-                ? replicated.read(() -> AlarmResponse.newBuilder()
-                        .setHeader(store.header())
-                        .addAllAlarms(store.alarms().list(request.getAlarmValue()))
-                        .build())
-                : change(request);
+    /**
+     * Processes a client's request. Any user may list the alarms, and only the role root may change them. Listing is
+     * linearizable, so it shows an alarm that was just raised or cleared.
+     */
+    public CompletableFuture<AlarmResponse> request(AlarmRequest request, Caller caller) {
+        if (request.getAction() != AlarmRequest.AlarmAction.GET) {
+            return change(request, caller);
+        }
+        return replicated.read(() -> {
+            var alarms = store.alarms().list(request.getAlarmValue());
+            new Access(store.auth(), caller).requireUser();
+            return AlarmResponse.newBuilder()
+                    .setHeader(store.header())
+                    .addAllAlarms(alarms)
+                    .build();
+        });
     }
 
     /**
@@ -47,17 +57,19 @@ public record Alarms(ReplicatedStore replicated, MvccStore store, CommonLevel le
      * @param member the id of the member, or 0 if the alarm concerns the whole cluster
      */
     CompletableFuture<AlarmResponse> raise(long member, AlarmType kind) {
-        return change(AlarmRequest.newBuilder()
-                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-                .setMemberID(member)
-                .setAlarm(kind)
-                .build());
+        return change(
+                AlarmRequest.newBuilder()
+                        .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                        .setMemberID(member)
+                        .setAlarm(kind)
+                        .build(),
+                Caller.MEMBER);
     }
 
     /** Alarms can be raised only when all members support them. */
-    private CompletableFuture<AlarmResponse> change(AlarmRequest request) {
+    private CompletableFuture<AlarmResponse> change(AlarmRequest request, Caller caller) {
         var entry = InternalRequest.newBuilder().setAlarm(request).build();
         return level.ifReached(
-                CommonLevel.ALARMS, KvError.NOT_CAPABLE, () -> replicated.propose(entry, AlarmResponse.class));
+                CommonLevel.ALARMS, KvError.NOT_CAPABLE, () -> level.proposeAs(caller, entry, AlarmResponse.class));
     }
 }

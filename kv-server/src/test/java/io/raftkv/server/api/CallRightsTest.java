@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import com.google.protobuf.Message;
 import io.grpc.BindableService;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -20,9 +19,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import io.raftkv.client.Auth;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.KeyRange;
@@ -35,7 +32,6 @@ import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
-import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
@@ -62,8 +58,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
@@ -296,38 +290,10 @@ class CallRightsTest {
     }
 
     /** How a call ends, or {@code OK} as soon as it has a response. */
-    @SuppressWarnings("unchecked")
-    private static <Q, A> Status outcome(Who who, MethodDescriptor<Q, A> method, Message request) {
-        var outcome = new CompletableFuture<Status>();
-        var call = CHANNELS.get(who).newCall(method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS));
-        var responses = new StreamObserver<A>() {
-            @Override
-            public void onNext(A response) {
-                outcome.complete(
-                        response instanceof WatchResponse watch && watch.getCanceled()
-                                ? Status.CANCELLED.withDescription(
-                                        watch.getCancelReason().replaceAll("^rpc error: code = \\w+ desc = ", ""))
-                                : Status.OK);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                outcome.complete(Status.fromThrowable(failure));
-            }
-
-            @Override
-            public void onCompleted() {
-                outcome.complete(Status.OK);
-            }
-        };
-        if (method.getType().clientSendsOneMessage()) {
-            ClientCalls.asyncServerStreamingCall(call, (Q) request, responses);
-        } else {
-            ClientCalls.asyncBidiStreamingCall(call, responses).onNext((Q) request);
-        }
-        var result = outcome.join();
-        call.cancel("the outcome is known", null);
-        return result;
+    private static Status outcome(Who who, MethodDescriptor<?, ?> method, Message request) {
+        return new TrialCall(CHANNELS.get(who), method, new Metadata())
+                .send(request)
+                .join();
     }
 
     /** Known bug CVE-2026-33413: calls without any check. */
@@ -346,7 +312,7 @@ class CallRightsTest {
     }
 
     @Test
-    void theTableContainsAllCalls() {
+    void theTableContainsAllCalls() throws IOException {
         var listed =
                 table().stream().map(row -> row.method().getFullMethodName()).collect(toCollection(TreeSet::new));
         var known = Stream.of(CallRights.values())
@@ -354,5 +320,8 @@ class CallRightsTest {
                 .collect(toCollection(TreeSet::new));
 
         assertThat(listed).isEqualTo(known);
+        assertThat(listed)
+                .filteredOn(call -> !call.startsWith("grpc."))
+                .containsExactlyInAnyOrderElementsOf(ExpectedRights.declaredCalls());
     }
 }

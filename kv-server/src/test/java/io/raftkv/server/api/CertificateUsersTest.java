@@ -16,6 +16,7 @@ import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.server.SimulatedMember;
+import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.auth.PasswordWorker;
 import io.raftkv.server.auth.Passwords;
@@ -107,7 +108,8 @@ class CertificateUsersTest {
                 new PasswordWorker(new Passwords(BCrypt.MIN_COST), Runnable::run),
                 Tokens.of(TokenSettings.Simple.DEFAULT),
                 new Random(1));
-        var authentication = new Authentication(member.replicated(), member.store(), logins, commonNames);
+        var authentication =
+                new Authentication(member.replicated(), member.store(), logins, commonNames, AuthCopy.NONE);
         var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addTransportFilter(new ServerTransportFilter() {
                     @Override

@@ -75,9 +75,16 @@ import io.raftkv.client.proto.v3electionpb.ResignRequest;
 import io.raftkv.client.proto.v3lockpb.LockGrpc;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.UnlockRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 
-/** A request for each call, and who may make it; see {@link CallRightsTest}. */
+/** A request for each call, and who may make it; see {@link CallRightsTest} and {@link ChangedRightsIT}. */
 final class ExpectedRights {
     static final ByteString KEY = ByteString.copyFromUtf8("k");
     static final long LEASE = 5;
@@ -90,7 +97,39 @@ final class ExpectedRights {
      */
     record Row(MethodDescriptor<?, ?> method, Message request, String expected) {}
 
+    /**
+     * The calls of the table that change no data and need no quorum. A member that has missed a change of the
+     * permissions answers them from its state before that change.
+     */
+    static final Set<MethodDescriptor<?, ?>> OF_OWN_STATE = Set.of(
+            ClusterGrpc.getMemberListMethod(),
+            MaintenanceGrpc.getStatusMethod(),
+            MaintenanceGrpc.getDefragmentMethod(),
+            MaintenanceGrpc.getDowngradeMethod(),
+            MaintenanceGrpc.getHashMethod(),
+            MaintenanceGrpc.getHashKVMethod(),
+            MaintenanceGrpc.getSnapshotMethod(),
+            WatchGrpc.getWatchMethod());
+
     private ExpectedRights() {}
+
+    /** The full names of all calls that the API's {@code .proto} files declare. */
+    static Set<String> declaredCalls() throws IOException {
+        var declaration = Pattern.compile("(?m)^\\s*(package|service|rpc)\\s+([\\w.]+)");
+        var calls = new TreeSet<String>();
+        try (var files = Files.walk(Path.of("../kv-client/src/main/protobuf"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                var latest = new HashMap<String, String>();
+                declaration.matcher(Files.readString(file)).results().forEach(found -> {
+                    latest.put(found.group(1), found.group(2));
+                    if (found.group(1).equals("rpc")) {
+                        calls.add(latest.get("package") + "." + latest.get("service") + "/" + found.group(2));
+                    }
+                });
+            }
+        }
+        return calls;
+    }
 
     // The requests concern the key k, for which the role has the right, and names that do not exist.
     static List<Row> table() {
@@ -142,6 +181,7 @@ final class ExpectedRights {
                         "---y-y"),
                 new Row(KeyspacesGrpc.getWhichMethod(), WhichKeyspaceRequest.getDefaultInstance(), "yyyyyy"),
                 new Row(KeyspacesGrpc.getAddMethod(), AddKeyspaceRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getAddWithAuthMethod(), SetKeyspaceRequest.getDefaultInstance(), "-----y"),
                 new Row(KeyspacesGrpc.getSetMethod(), SetKeyspaceRequest.getDefaultInstance(), "-----y"),
                 new Row(KeyspacesGrpc.getRemoveMethod(), RemoveKeyspaceRequest.getDefaultInstance(), "-----y"),
                 new Row(KeyspacesGrpc.getMoveMethod(), MoveKeyspaceRequest.getDefaultInstance(), "-----y"),

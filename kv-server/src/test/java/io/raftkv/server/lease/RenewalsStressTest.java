@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.server.Race;
 import io.raftkv.server.proto.RenewLeasesAnswer;
+import io.raftkv.server.rights.Caller;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,11 +19,11 @@ class RenewalsStressTest {
     /** The cluster answers at once, with the id of each lease as its TTL. */
     private static final class Clients {
         private final Map<Long, CompletableFuture<Long>> answers = new ConcurrentHashMap<>();
-        private final Renewals renewals = new Renewals(request -> CompletableFuture.completedFuture(
+        private final Renewals renewals = new Renewals((caller, request) -> CompletableFuture.completedFuture(
                 RenewLeasesAnswer.newBuilder().addAllTtls(request.getIdsList()).build()));
 
         void renew(long id) {
-            answers.put(id, renewals.renew(id));
+            answers.put(id, renewals.renew(id, Caller.MEMBER));
         }
     }
 

@@ -55,6 +55,7 @@ class EnlistmentTest {
                 member.node(),
                 directory,
                 member.replicated(),
+                new CommonLevel(member.node(), member.replicated()),
                 new MemberIds(1, new Random(1)),
                 1,
                 MembershipChange.Safety.KEEP_LIVING_QUORUM);

@@ -3,6 +3,8 @@ package io.raftkv.server.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.server.SimulatedMember;
+import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.proto.RetireMember;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,8 @@ class RetirementWatchTest {
     }
 
     private void retire(long id) {
-        member.await(member.replicated().retire(id));
+        var request = InternalRequest.newBuilder()
+                .setRetireMember(RetireMember.newBuilder().setId(id));
+        member.await(member.replicated().propose(request.build(), RetireMember.class));
     }
 }

@@ -115,7 +115,8 @@ public final class NaiveModel {
                         ROLE_DELETE,
                         ROLE_GRANT_PERMISSION,
                         ROLE_REVOKE_PERMISSION,
-                        SET_TOKEN_KEY -> throw new AssertionError("not about keys");
+                        SET_TOKEN_KEY,
+                        COPY_AUTH -> throw new AssertionError("not about keys");
                 case GRANT_LEASE -> grant(request.getGrantLease());
                 case REVOKE_LEASE -> {
                     requireLease(request.getRevokeLease().getID());

@@ -8,6 +8,7 @@ import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.server.proto.JudgeLeases;
 import io.raftkv.server.proto.LeaseJudgement;
 import io.raftkv.server.proto.RenewLeases;
+import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.ApplyBatch;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.OrderedStore;
@@ -30,7 +31,7 @@ class StoredLeasesTest {
     void judgementFromBeforeARenewalHasNoEffect() throws Exception {
         try (var batch = store.newBatch()) {
             grant(batch, LEASE);
-            batch.renew(RenewLeases.newBuilder().addIds(LEASE).build(), 2);
+            batch.renew(RenewLeases.newBuilder().addIds(LEASE).build(), Caller.MEMBER, 2);
             batch.judge(judgement(1, 3));
             batch.judge(judgement(1, 0));
             batch.commit(4);

@@ -30,7 +30,8 @@ class BusiestClientsTest {
 
         assertThat(shown())
                 .hasSize(5)
-                .contains("raftkv_client_requests_per_second{address=\"127.0.0.1\",user=\"runaway?\"} 500.0");
+                .contains(
+                        "raftkv_client_requests_per_second{address=\"127.0.0.1\",keyspace=\"\",user=\"runaway?\"} 500.0");
         assertThat(meters.scrape()).contains("raftkv_requests_per_second 1000.0");
     }
 

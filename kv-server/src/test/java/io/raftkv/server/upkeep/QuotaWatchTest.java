@@ -18,6 +18,7 @@ import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.RequestChecker;
+import io.raftkv.server.rights.Caller;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -128,15 +129,18 @@ class QuotaWatchTest {
     }
 
     private List<AlarmMember> active() {
-        return member.await(alarms.request(AlarmRequest.getDefaultInstance())).getAlarmsList();
+        return member.await(alarms.request(AlarmRequest.getDefaultInstance(), Caller.MEMBER))
+                .getAlarmsList();
     }
 
     private void clear() {
-        member.await(alarms.request(AlarmRequest.newBuilder()
-                .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                .setMemberID(1)
-                .setAlarm(AlarmType.NOSPACE)
-                .build()));
+        member.await(alarms.request(
+                AlarmRequest.newBuilder()
+                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                        .setMemberID(1)
+                        .setAlarm(AlarmType.NOSPACE)
+                        .build(),
+                Caller.MEMBER));
     }
 
     private static AlarmMember noSpace() {

@@ -16,7 +16,7 @@ public final class JsonMethods {
     private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
 
     /** Each line has a gRPC service, a method, and its paths after one of the {@link #PREFIXES}. */
-    private static final String PATHS = """
+    static final String PATHS = """
             etcdserverpb.KV           Range                kv/range
             etcdserverpb.KV           Put                  kv/put
             etcdserverpb.KV           DeleteRange          kv/deleterange
