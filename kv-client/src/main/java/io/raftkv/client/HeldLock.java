@@ -78,26 +78,26 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
      * lost.
      */
     private void guard() {
-        long revision = turn.seen();
+        var read = turn.seen();
         while (!isLost()) {
-            var deletion = Watch.of(turn.key()).from(revision + 1).only(WatchEvent.Type.DELETE);
-            try (var watcher = client.watch(deletion)) {
+            var deletion = Watch.of(turn.key()).only(WatchEvent.Type.DELETE);
+            try (var watcher = client.watchAfter(read, deletion)) {
                 var refusal = watcher.nextAsync().handle((events, ended) -> ended);
                 if (CompletableFuture.anyOf(refusal, lost()).join() instanceof RequestRefusedException) {
                     pause(); // the server accepts no more watches
                 }
-            } catch (KvException unreachable) {
+            } catch (KvException unreachableOrRestored) {
                 pause();
             }
-            revision = look(revision);
+            read = look(read);
         }
     }
 
     /**
-     * Reads the key of the lock, and releases the lock if the key was deleted. Returns the revision of the read, or
+     * Reads the key of the lock, and releases the lock if the key was deleted. Returns the header of the read, or
      * {@code last} if no server could be reached.
      */
-    private long look(long last) {
+    private Header look(Header last) {
         if (isLost()) {
             return last;
         }
@@ -107,7 +107,7 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
             if (found == null || found.createRevision() != turn.created()) {
                 close();
             }
-            return result.header().revision();
+            return result.header();
         } catch (KvException unreachable) {
             return last;
         }

@@ -157,7 +157,21 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #watch}, without blocking. */
     public CompletableFuture<Watcher> watchAsync(Watch watch) {
-        return Watcher.start(connections, watch, config.requestTimeout());
+        return Watcher.start(connections, watch, SeenHistory.NOTHING, config.requestTimeout());
+    }
+
+    /**
+     * Watches the changes that follow a read. Unlike {@link #watch}, this also notices a restore between the read and
+     * the start of the watch.
+     *
+     * @param read the header of the response to the read
+     * @param watch its start revision is replaced by the one after the read
+     * @throws HistoryReplacedException if the cluster was restored from a backup since the read
+     */
+    public Watcher watchAfter(Header read, Watch watch) {
+        var seen = SeenHistory.NOTHING.with(read);
+        return Blocking.join(
+                Watcher.start(connections, watch.from(read.revision() + 1), seen, config.requestTimeout()));
     }
 
     /** Requests about users and roles. */

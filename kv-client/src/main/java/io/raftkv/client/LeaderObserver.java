@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderObserver implements AutoCloseable {
     private final KvClient client;
     private final String election;
-    private long toldRevision;
+    private @Nullable KeyValue told;
     private boolean isClosed;
     private @Nullable Watcher watcher;
 
@@ -30,22 +30,20 @@ public final class LeaderObserver implements AutoCloseable {
         while (true) {
             var result = client.get(Line.first(election));
             var leader = result.first();
-            if (leader != null && leader.modRevision() != toldRevision) {
-                toldRevision = leader.modRevision();
+            if (leader != null && !leader.equals(told)) {
+                told = leader;
                 return leader;
             }
-            var changes = Watch.of(KeyRange.prefix(election + "/"))
-                    .from(result.header().revision() + 1);
-            try (var opened = open(changes)) {
+            try (var opened = watchAfter(result.header())) {
                 opened.next();
-            } catch (HistoryCompactedException passed) {
-                // The next iteration reads a revision after the compaction.
+            } catch (HistoryCompactedException | HistoryReplacedException outdated) {
+                // The next iteration reads the current leader.
             }
         }
     }
 
-    private Watcher open(Watch changes) {
-        var opened = client.watch(changes);
+    private Watcher watchAfter(Header read) {
+        var opened = client.watchAfter(read, Watch.of(KeyRange.prefix(election + "/")));
         synchronized (this) {
             watcher = opened;
             if (isClosed) {

@@ -71,9 +71,9 @@ final class Line {
      * @param lease the lease to which the client's key is attached
      * @param key the client's key in the line
      * @param created the revision that created the key
-     * @param seen a revision at which the client had its turn
+     * @param seen the header of a read that showed that the client had its turn
      */
-    record Turn(String name, Lease lease, ByteString key, long created, long seen) {}
+    record Turn(String name, Lease lease, ByteString key, long created, Header seen) {}
 
     /** Joins the line and waits. If waiting ends without a turn, for whatever reason, this client leaves the line. */
     private @Nullable Turn take(ByteString value, Duration ttl, Duration limit) throws InterruptedException {
@@ -116,7 +116,7 @@ final class Line {
                             .addSuccess(RequestOp.newBuilder().setRequestRange(directlyAhead(created)))
                             .build(),
                     Kind.READ));
-            long revision = answer.getHeader().getRevision();
+            var read = Answers.of(answer.getHeader());
             if (!answer.getSucceeded() || lease.isLost()) {
                 throw new UnavailableException(
                         "the place in the line for " + name + " was lost, because its lease has ended",
@@ -125,9 +125,9 @@ final class Line {
             }
             var ahead = answer.getResponses(0).getResponseRange();
             if (ahead.getKvsCount() == 0) {
-                return new Turn(name, lease, key, created, revision);
+                return new Turn(name, lease, key, created, read);
             }
-            if (!awaitDeletion(ahead.getKvs(0).getKey(), revision + 1, lease, deadline)) {
+            if (!awaitDeletion(ahead.getKvs(0).getKey(), read, lease, deadline)) {
                 return null;
             }
         }
@@ -150,12 +150,12 @@ final class Line {
      * Returns false if the deadline passes first. Also returns when the lease is lost, because waiting is then
      * pointless.
      */
-    private boolean awaitDeletion(ByteString key, long from, Lease lease, long deadline) throws InterruptedException {
+    private boolean awaitDeletion(ByteString key, Header read, Lease lease, long deadline) throws InterruptedException {
         if (deadline - System.nanoTime() <= 0) {
             return false;
         }
-        var deletion = Watch.of(key).from(from).only(WatchEvent.Type.DELETE);
-        try (var watcher = client.watch(deletion)) {
+        var deletion = Watch.of(key).only(WatchEvent.Type.DELETE);
+        try (var watcher = client.watchAfter(read, deletion)) {
             var refusal = watcher.nextAsync().handle((events, ended) -> ended);
             var reason = CompletableFuture.anyOf(refusal, lease.lost())
                     .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -163,6 +163,8 @@ final class Line {
                 Thread.sleep(PAUSE_WITHOUT_WATCH);
             }
             return true;
+        } catch (HistoryReplacedException restored) {
+            return true; // the caller reads the line again
         } catch (TimeoutException late) {
             return false;
         } catch (java.util.concurrent.ExecutionException e) {

@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchProgressRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
@@ -23,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers the changes that a {@link Watch} requests, each exactly once and in order. If the server fails or loses its
  * leader, the watch continues with the next revision at another server.
+ *
+ * <p>Before it continues, the watch checks that the cluster was not restored from a backup: the cluster must have the
+ * same id, must have reached the revisions that the watch has seen, and must contain the last event. This takes up to two
+ * linearizable reads of a watched key. A restore goes unnoticed only if the cluster keeps its id, has already passed
+ * these revisions again, and the last event proves nothing: there is none, the watch has only one type of events, or
+ * the event is compacted or fits the new history, too.
  *
  * <p>The server sends more changes only after the previous ones were returned, so a slow reader neither fills the
  * memory nor delays other watches. Safe for use by many threads, but only one thread at a time can wait for the next
@@ -48,15 +55,17 @@ public final class Watcher implements AutoCloseable {
     private final Deque<WatchEvents> arrived = new ArrayDeque<>();
     private final List<CompletableFuture<Long>> progressAwaited = new ArrayList<>();
     private long next;
+    private SeenHistory seen;
     private int newTokens;
     private Backoff backoff = new Backoff(ThreadLocalRandom.current());
     private @Nullable Stream stream;
     private @Nullable CompletableFuture<WatchEvents> taker;
     private @Nullable RuntimeException end;
 
-    private Watcher(Connections connections, Watch watch, Duration timeout) {
+    private Watcher(Connections connections, Watch watch, SeenHistory seen, Duration timeout) {
         this.connections = connections;
         this.watch = watch;
+        this.seen = seen;
         this.timeout = timeout;
         this.deadline = System.nanoTime() + timeout.toNanos();
         this.next = watch.startRevision();
@@ -65,10 +74,11 @@ public final class Watcher implements AutoCloseable {
     /**
      * Starts a watch. The future completes when a server has accepted the watch, or fails with a {@link KvException}.
      *
+     * @param seen the history that the watch must continue
      * @param timeout the time limit for accepting the watch
      */
-    static CompletableFuture<Watcher> start(Connections connections, Watch watch, Duration timeout) {
-        var watcher = new Watcher(connections, watch, timeout);
+    static CompletableFuture<Watcher> start(Connections connections, Watch watch, SeenHistory seen, Duration timeout) {
+        var watcher = new Watcher(connections, watch, seen, timeout);
         watcher.connect();
         return watcher.started;
     }
@@ -77,6 +87,7 @@ public final class Watcher implements AutoCloseable {
      * Waits for the next changes.
      *
      * @throws HistoryCompactedException if a compaction has discarded changes that were not delivered yet
+     * @throws HistoryReplacedException if the cluster was restored from a backup, or the keyspace was replaced
      * @throws RequestRefusedException if the server ended the watch for another reason
      * @throws CancellationException if the watch was closed
      * @throws IllegalStateException if another thread is already waiting
@@ -244,7 +255,7 @@ public final class Watcher implements AutoCloseable {
         return stream == asked;
     }
 
-    private void received(WatchResponse response) {
+    private void received(Stream from, WatchResponse response) {
         if (response.getCanceled() && Login.isOutdated(response.getCancelReason()) && repeatsWithNewToken()) {
             return;
         }
@@ -255,27 +266,79 @@ public final class Watcher implements AutoCloseable {
                             : new RequestRefusedException(textOf(response.getCancelReason()), "CANCELLED", null));
             return;
         }
+        var header = Answers.of(response.getHeader());
+        if (response.getCreated()) {
+            check(from, header);
+        } else if (seen().isOtherCluster(header)) {
+            end(seen().replacedBy(header));
+        } else {
+            advance(response);
+        }
+    }
+
+    private void check(Stream created, Header header) {
+        var unused = CompletableFuture.completedFuture(seen())
+                .thenCompose(history -> history.check(header, watch.from(wanted()), created::read))
+                .whenComplete((passed, failure) -> {
+                    if (failure == null) {
+                        accept(created, header);
+                    } else if (isCurrent(created)) {
+                        checkFailed(created, Login.causeOf(failure));
+                    }
+                });
+    }
+
+    /** If the check could not finish, cancels the call, so that the watch reconnects and checks again. */
+    private void checkFailed(Stream created, Throwable failure) {
+        if (failure instanceof RequestRefusedException refused
+                && !refused.code().equals("RESOURCE_EXHAUSTED")) {
+            end(refused);
+        } else {
+            created.call.cancel("the server's history could not be checked", failure);
+        }
+    }
+
+    private void accept(Stream created, Header header) {
+        synchronized (this) {
+            if (stream != created) {
+                return;
+            }
+            created.isAccepted = true;
+            if (next == 0) {
+                next = header.revision() + 1;
+            }
+            seen = seen.with(header);
+            newTokens = 0;
+            backoff = new Backoff(ThreadLocalRandom.current());
+            if (!progressAwaited.isEmpty()) {
+                created.call.sendMessage(PROGRESS);
+            }
+        }
+        started.complete(this);
+        requestMore();
+    }
+
+    /** Handles events, or a report that all events up to its revision were sent. */
+    private void advance(WatchResponse response) {
         List<CompletableFuture<Long>> progress = List.of();
         synchronized (this) {
             if (response.getEventsCount() > 0) {
-                next = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
-                arrived.add(Answers.of(response));
-            } else if (!response.getCreated() || next == 0) {
-                // Everything up to this revision was delivered or is older than the watch.
-                next = Math.max(next, response.getHeader().getRevision() + 1);
-            }
-            if (response.getCreated()) {
-                newTokens = 0;
-                backoff = new Backoff(ThreadLocalRandom.current());
-                if (!progressAwaited.isEmpty() && stream != null) {
-                    stream.call.sendMessage(PROGRESS);
+                var events = Answers.of(response);
+                var last = events.events().getLast();
+                next = last.pair().modRevision() + 1;
+                arrived.add(events);
+                // A filter could hide a later change of the same key in the same transaction.
+                if (watch.types().size() == WatchEvent.Type.values().length) {
+                    seen = seen.endingWith(last);
                 }
-            } else if (response.getEventsCount() == 0) {
+            } else {
+                next = Math.max(next, response.getHeader().getRevision() + 1);
                 progress = takeProgressAwaited();
             }
-        }
-        if (response.getCreated()) {
-            started.complete(this);
+            // The start revision may be in the future.
+            if (next > watch.startRevision()) {
+                seen = seen.upTo(next - 1);
+            }
         }
         progress.forEach(answer -> answer.complete(response.getHeader().getRevision()));
         requestMore();
@@ -304,6 +367,10 @@ public final class Watcher implements AutoCloseable {
         login.discard(refused.token);
         connect();
         return true;
+    }
+
+    private synchronized SeenHistory seen() {
+        return seen;
     }
 
     private synchronized long wanted() {
@@ -349,6 +416,9 @@ public final class Watcher implements AutoCloseable {
         private final Departure departure = new Departure();
         private final ClientCall<WatchRequest, WatchResponse> call;
         private final String token;
+        private volatile boolean hasAnswered;
+
+        /** Whether the server has passed the check of its history. Until then, no further response is requested. */
         private volatile boolean isAccepted;
 
         Stream(int position, String token) {
@@ -369,19 +439,30 @@ public final class Watcher implements AutoCloseable {
             call.request(1);
             call.sendMessage(request);
             connections.cancelUnlessConnected(call, departure);
-            long patience = connections.size() > 1 ? timeout.toNanos() / 2 : timeout.toNanos();
-            CompletableFuture.delayedExecutor(patience, TimeUnit.NANOSECONDS).execute(() -> {
-                if (!isAccepted) {
-                    call.cancel("the watch was not accepted in time", null);
-                }
-            });
+            CompletableFuture.delayedExecutor(patience().toNanos(), TimeUnit.NANOSECONDS)
+                    .execute(() -> {
+                        if (!hasAnswered) {
+                            call.cancel("the watch was not accepted in time", null);
+                        }
+                    });
+        }
+
+        CompletableFuture<GetResult> read(Get get) {
+            var server = connections.only(connections.endpoint(position));
+            return UnaryCall.start(server, KVGrpc.getRangeMethod(), Requests.of(get), Kind.READ, patience())
+                    .thenApply(Answers::of);
+        }
+
+        /** Leaves time for another server. */
+        private Duration patience() {
+            return connections.size() > 1 ? timeout.dividedBy(2) : timeout;
         }
 
         @Override
         public void onMessage(WatchResponse response) {
-            isAccepted = true;
+            hasAnswered = true;
             if (isCurrent(this)) {
-                received(response);
+                received(this, response);
             }
         }
 

@@ -2,9 +2,13 @@ package io.raftkv.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.client.proto.etcdserverpb.KVGrpc;
+import io.raftkv.client.proto.etcdserverpb.RangeRequest;
+import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
@@ -35,12 +39,17 @@ final class FakeWatchServer extends WatchGrpc.WatchImplBase implements AutoClose
     private final AtomicInteger sent = new AtomicInteger();
     private long revision;
     private long compacted;
+    private long clusterId = 1;
+    private ByteString value = VALUE;
+    private long committed;
+    private int failingReads;
 
     FakeWatchServer(long revision) {
         this.revision = revision;
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                     .addService(this)
+                    .addService(new Reads())
                     .build()
                     .start();
         } catch (IOException e) {
@@ -72,6 +81,24 @@ final class FakeWatchServer extends WatchGrpc.WatchImplBase implements AutoClose
         compacted = compactRevision;
     }
 
+    synchronized void setClusterId(long id) {
+        clusterId = id;
+    }
+
+    /** Gives all revisions another value. */
+    synchronized void rewriteHistory() {
+        value = ByteString.copyFromUtf8("other");
+    }
+
+    /** Makes this server a member that lags: it applies these revisions only before it answers a linearizable read. */
+    synchronized void lagBehind(long committedRevision) {
+        committed = committedRevision;
+    }
+
+    synchronized void failReads(int count) {
+        failingReads = count;
+    }
+
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
         return new Watching((ServerCallStreamObserver<WatchResponse>) responses);
@@ -88,7 +115,44 @@ final class FakeWatchServer extends WatchGrpc.WatchImplBase implements AutoClose
     }
 
     private WatchResponse.Builder response() {
-        return WatchResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(revision));
+        return WatchResponse.newBuilder().setHeader(header());
+    }
+
+    private ResponseHeader.Builder header() {
+        return ResponseHeader.newBuilder().setClusterId(clusterId).setRevision(revision);
+    }
+
+    private KeyValue.Builder pairAt(long modRevision) {
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("a"))
+                .setModRevision(modRevision)
+                .setValue(value);
+    }
+
+    private final class Reads extends KVGrpc.KVImplBase {
+        @Override
+        public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
+            synchronized (FakeWatchServer.this) {
+                if (!request.getSerializable() && committed > revision) {
+                    writeTo(committed);
+                }
+                long asked = request.getRevision() == 0 ? revision : request.getRevision();
+                if (failingReads-- > 0) {
+                    answer.onError(Status.INTERNAL.asException());
+                } else if (asked > revision || asked < compacted) {
+                    var state = asked > revision ? "is a future revision" : "has been compacted";
+                    answer.onError(Status.OUT_OF_RANGE
+                            .withDescription("etcdserver: mvcc: required revision " + state)
+                            .asException());
+                } else {
+                    answer.onNext(RangeResponse.newBuilder()
+                            .setHeader(header())
+                            .addKvs(pairAt(asked))
+                            .build());
+                    answer.onCompleted();
+                }
+            }
+        }
     }
 
     private final class Watching implements StreamObserver<WatchRequest> {
@@ -132,10 +196,7 @@ final class FakeWatchServer extends WatchGrpc.WatchImplBase implements AutoClose
         void send() {
             synchronized (FakeWatchServer.this) {
                 while (next <= revision && !isQuiet && call.isReady()) {
-                    var pair = KeyValue.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("a"))
-                            .setModRevision(next++)
-                            .setValue(VALUE);
+                    var pair = pairAt(next++);
                     call.onNext(
                             response().addEvents(Event.newBuilder().setKv(pair)).build());
                     sent.incrementAndGet();

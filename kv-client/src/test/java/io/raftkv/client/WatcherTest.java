@@ -92,6 +92,91 @@ class WatcherTest {
     }
 
     @Test
+    void watchFailsAtAClusterWithAnotherId() {
+        var restored = server(20);
+        restored.setClusterId(0xb);
+
+        assertThatThrownBy(movedAtRevision10(Watch.of("a"), restored)::next)
+                .isInstanceOf(HistoryReplacedException.class)
+                .hasMessageContainingAll("its id was 1 and is now b", "read the keys again");
+    }
+
+    @Test
+    void watchFailsAtAClusterWithTheSameIdAndALowerRevision() {
+        assertThatThrownBy(movedAtRevision10(Watch.of("a"), server(5))::next)
+                .isInstanceOf(HistoryReplacedException.class)
+                .hasMessageContaining("its revision was 10 and is now 5");
+    }
+
+    @Test
+    void watchFailsAtAClusterThatLacksItsLastEvent() throws Exception {
+        var rewritten = server(20);
+        rewritten.rewriteHistory();
+
+        for (var restored : List.of(rewritten, server(5))) {
+            var first = server(10);
+            var watcher = client(first, restored).watch(Watch.of("a").from(10));
+            watcher.next();
+            first.close();
+
+            assertThatThrownBy(watcher::next).isInstanceOf(HistoryReplacedException.class);
+        }
+    }
+
+    @Test
+    void checkThatCannotFinishIsRepeatedBeforeAnyEventIsDelivered() throws Exception {
+        var first = server(10);
+        var restored = server(20);
+        restored.rewriteHistory();
+        restored.failReads(2);
+        var watcher = client(first, restored).watch(Watch.of("a").from(10));
+        watcher.next();
+
+        first.close();
+
+        assertThatThrownBy(watcher::next).isInstanceOf(HistoryReplacedException.class);
+        assertThat(restored.startRevisions()).hasSize(3);
+    }
+
+    @Test
+    void restoreThatMarksTheHistoryAsCompactedIsReportedAsACompaction() {
+        var restored = server(1000);
+        restored.setClusterId(2);
+        restored.compact(1000);
+
+        assertThatThrownBy(movedAtRevision10(Watch.of("a"), restored)::next)
+                .isInstanceOf(HistoryCompactedException.class);
+    }
+
+    @Test
+    void watchContinuesAtAMemberThatLags() throws Exception {
+        var lagging = server(5);
+        lagging.lagBehind(11);
+
+        assertThat(revisions(movedAtRevision10(Watch.of("a"), lagging), 1)).containsExactly(11L);
+    }
+
+    @Test
+    void watchFromAFutureRevisionContinuesAtAnotherServer() throws Exception {
+        var second = server(10);
+        var watcher = movedAtRevision10(Watch.of("a").from(15), second);
+        watcher.progressAsync().get();
+        await().until(() -> !second.startRevisions().isEmpty());
+
+        second.writeTo(15);
+
+        assertThat(revisions(watcher, 1)).containsExactly(15L);
+    }
+
+    @Test
+    void watchAfterAReadFailsIfTheClusterWasRestoredSinceTheRead() {
+        var client = client(server(5));
+
+        assertThatThrownBy(() -> client.watchAfter(new Header(1, 1, 10, 1), Watch.of("a")))
+                .isInstanceOf(HistoryReplacedException.class);
+    }
+
+    @Test
     void eventsOfACancelledReadAreReturnedByTheNextOne() throws Exception {
         var server = server(1);
         var watcher = client(server).watch(Watch.of("a"));
@@ -132,6 +217,14 @@ class WatcherTest {
         client.close();
 
         assertThatThrownBy(watcher::next).isInstanceOf(UnavailableException.class);
+    }
+
+    /** A watch that has started at a server with revision 10, which has then failed. */
+    private Watcher movedAtRevision10(Watch watch, FakeWatchServer second) {
+        var first = server(10);
+        var watcher = client(first, second).watch(watch);
+        first.close();
+        return watcher;
     }
 
     private FakeWatchServer server(long revision) {

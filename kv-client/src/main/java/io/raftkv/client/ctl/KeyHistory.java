@@ -2,6 +2,7 @@ package io.raftkv.client.ctl;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Get;
+import io.raftkv.client.Header;
 import io.raftkv.client.HistoryCompactedException;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
@@ -52,7 +53,7 @@ final class KeyHistory {
                 if (compacted > 0) {
                     readVersionAt(compacted);
                 }
-                follow(Math.max(1, compacted), last, current != null);
+                follow(Math.max(1, compacted), last, current != null, now.header());
                 return compacted;
             } catch (HistoryCompactedException e) {
                 compacted = e.compactRevision();
@@ -69,8 +70,13 @@ final class KeyHistory {
         }
     }
 
-    /** @param exists whether there is an event at {@code last}; otherwise only a progress report shows the end */
-    private void follow(long first, long last, boolean exists) throws InterruptedException {
+    /**
+     * Delivers the events from {@code first} to {@code last}.
+     *
+     * @param exists whether there is an event at {@code last}; otherwise only a progress report shows the end
+     * @param start the header of the read that found {@code last}
+     */
+    private void follow(long first, long last, boolean exists, Header start) throws InterruptedException {
         try (var watcher = client.watch(Watch.of(key).from(first))) {
             var next = watcher.nextAsync();
             var progress = new CompletableFuture<Long>();
@@ -88,11 +94,19 @@ final class KeyHistory {
                     // The report is from a member that lags.
                     progress = new CompletableFuture<>();
                 } else {
-                    // Fails if the cluster is gone; the watch would wait for it without a limit.
-                    client.get(Get.of(key).content(Get.Content.COUNT));
+                    requireSameCluster(start);
                     progress = exists ? progress : watcher.progressAsync();
                 }
             }
+        }
+    }
+
+    /** Fails if the cluster is gone or was restored, because the watch would wait for its events without a limit. */
+    private void requireSameCluster(Header start) {
+        var now = client.get(Get.of(key).content(Get.Content.COUNT)).header();
+        if (now.clusterId() != start.clusterId() || now.revision() < start.revision()) {
+            throw new LostException("the cluster or keyspace was restored from a backup or replaced, so the output is"
+                    + " incomplete; run the command again");
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.client.ctl;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
+import io.raftkv.client.HistoryReplacedException;
 import io.raftkv.client.TlsConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,17 +123,21 @@ final class MakeMirrorCommand implements Callable<Integer> {
                                 + " --dest-prefix");
             }
             Thread.ofPlatform().daemon().name("report").start(() -> report(mirror));
-            long next = revision;
-            if (next == 0) {
-                long copied = mirror.copyAll();
+            if (revision > 0) {
+                mirror.followFrom(revision);
+            } else {
+                var copied = mirror.copyAll();
                 spec.commandLine()
                         .getErr()
-                        .println(
-                                "copied " + mirror.total() + " keys at revision " + copied + ", now following changes");
-                next = copied + 1;
+                        .println("copied " + mirror.total() + " keys at revision " + copied.revision()
+                                + ", now following changes");
+                mirror.followAfter(copied);
             }
-            mirror.follow(next);
             return 0;
+        } catch (HistoryReplacedException restored) {
+            throw new LostException(restored.getMessage()
+                    + ". The destination may have keys that the source has lost: delete the copies, then run"
+                    + " make-mirror again without --rev");
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.client.ctl;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Delete;
 import io.raftkv.client.Get;
+import io.raftkv.client.Header;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.KeyValue;
 import io.raftkv.client.KvClient;
@@ -13,6 +14,7 @@ import io.raftkv.client.Txn;
 import io.raftkv.client.UnavailableException;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
+import io.raftkv.client.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,30 +68,37 @@ final class Mirror {
         return isSameCluster && newPrefix.startsWith(prefix);
     }
 
-    /** Copies all keys as they are at one revision, which is returned. */
-    long copyAll() throws InterruptedException {
-        long revision = 0;
-        var rest = KeyRange.prefix(prefix);
-        boolean more = true;
-        while (more) {
-            var page = source.get(Get.of(rest).limit(KEYS_PER_READ).atRevision(revision));
-            revision = revision == 0 ? page.header().revision() : revision;
+    /** Copies all keys as they are at one revision, and returns the header with that revision. */
+    Header copyAll() throws InterruptedException {
+        var first = source.get(Get.of(KeyRange.prefix(prefix)).limit(KEYS_PER_READ));
+        var page = first;
+        while (true) {
             for (KeyValue pair : page.pairs()) {
                 put(pair);
             }
-            more = page.more();
-            if (more) {
-                var next = page.pairs().getLast().key().concat(ByteString.copyFrom(new byte[1]));
-                rest = new KeyRange(next, rest.end());
+            if (!page.more()) {
+                commit();
+                return first.header();
             }
+            var next = page.pairs().getLast().key().concat(ByteString.copyFrom(new byte[1]));
+            var rest = new KeyRange(next, KeyRange.prefix(prefix).end());
+            page = source.get(
+                    Get.of(rest).limit(KEYS_PER_READ).atRevision(first.header().revision()));
         }
-        commit();
-        return revision;
     }
 
-    /** Copies all changes from this revision on, until the source refuses to send more. */
-    void follow(long revision) throws InterruptedException {
-        try (var watcher = source.watch(Watch.of(KeyRange.prefix(prefix)).from(revision))) {
+    /** Copies all changes that follow {@link #copyAll}, until the watch fails. */
+    void followAfter(Header copied) throws InterruptedException {
+        follow(source.watchAfter(copied, Watch.of(KeyRange.prefix(prefix))));
+    }
+
+    /** Copies all changes from this revision on, until the watch fails. */
+    void followFrom(long revision) throws InterruptedException {
+        follow(source.watch(Watch.of(KeyRange.prefix(prefix)).from(revision)));
+    }
+
+    private void follow(Watcher watcher) throws InterruptedException {
+        try (watcher) {
             while (true) {
                 long before = 0;
                 for (var event : watcher.next().events()) {

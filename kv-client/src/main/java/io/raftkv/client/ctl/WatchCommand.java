@@ -134,13 +134,15 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     private void print(Watcher watcher, List<String> command) {
-        try {
-            follow(watcher, command, BYTES);
+        String reason;
+        try (watcher) {
+            reason = "the program exited with status " + follow(watcher, command, BYTES);
         } catch (InterruptedException | RuntimeException ended) {
-            synchronized (this) {
-                kvctl.out().println("watch ended: " + ended.getMessage());
-                kvctl.out().flush();
-            }
+            reason = ended.getMessage();
+        }
+        synchronized (this) {
+            kvctl.out().println("watch ended: " + reason);
+            kvctl.out().flush();
         }
     }
 

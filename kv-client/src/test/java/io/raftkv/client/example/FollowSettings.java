@@ -2,6 +2,7 @@ package io.raftkv.client.example;
 
 import io.raftkv.client.Get;
 import io.raftkv.client.HistoryCompactedException;
+import io.raftkv.client.HistoryReplacedException;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
@@ -31,7 +32,7 @@ final class FollowSettings {
                 .forEach(pair ->
                         settings.put(pair.key().toStringUtf8(), pair.value().toStringUtf8()));
         System.out.println(settings);
-        try (var watcher = client.watch(Watch.of(SETTINGS).from(read.header().revision() + 1))) {
+        try (var watcher = client.watchAfter(read.header(), Watch.of(SETTINGS))) {
             while (true) {
                 for (var event : watcher.next().events()) {
                     String key = event.pair().key().toStringUtf8();
@@ -42,8 +43,8 @@ final class FollowSettings {
                 }
                 System.out.println(settings);
             }
-        } catch (HistoryCompactedException overtaken) {
-            System.out.println(overtaken.getMessage() + "; reading everything again");
+        } catch (HistoryCompactedException | HistoryReplacedException outdated) {
+            System.out.println(outdated.getMessage() + "; reading everything again");
         }
     }
 }
