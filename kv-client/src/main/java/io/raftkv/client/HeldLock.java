@@ -3,6 +3,7 @@ package io.raftkv.client;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that this client holds. Safe for use by many threads.
@@ -59,10 +60,28 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
         return turn.lease().lost();
     }
 
+    /** Why {@link #isLost()} is true, in words that can follow "the lock was lost, because"; null if it is false. */
+    public final @Nullable String lossReason() {
+        return turn.lease().lossReason();
+    }
+
+    /**
+     * How long the lock lasts if no further renewal of its lease succeeds; zero if it is lost. A holder that needs time
+     * to stop its work can begin when this gets short. While renewals succeed, it stays near two thirds of the TTL or
+     * above.
+     */
+    public final Duration remaining() {
+        return turn.lease().remaining();
+    }
+
     /** Releases the lock. If no server can be reached, the lock becomes free when its lease expires. */
     @Override
     public final void close() {
         turn.lease().close();
+    }
+
+    final void keyDeleted() {
+        turn.lease().end("its key or its lease was deleted");
     }
 
     final KvClient client() {
@@ -82,8 +101,11 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
         while (!isLost()) {
             var deletion = Watch.of(turn.key()).only(WatchEvent.Type.DELETE);
             try (var watcher = client.watchAfter(read, deletion)) {
-                var refusal = watcher.nextAsync().handle((events, ended) -> ended);
-                if (CompletableFuture.anyOf(refusal, lost()).join() instanceof RequestRefusedException) {
+                var next = watcher.nextAsync().<Object>handle((events, ended) -> ended == null ? events : ended);
+                var outcome = CompletableFuture.anyOf(next, lost()).join();
+                if (outcome instanceof WatchEvents) {
+                    keyDeleted();
+                } else if (outcome instanceof RequestRefusedException) {
                     pause(); // the server accepts no more watches
                 }
             } catch (KvException unreachableOrRestored) {
@@ -105,7 +127,7 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
             var result = client.get(Get.of(turn.key()));
             var found = result.first();
             if (found == null || found.createRevision() != turn.created()) {
-                close();
+                keyDeleted();
             }
             return result.header();
         } catch (KvException unreachable) {

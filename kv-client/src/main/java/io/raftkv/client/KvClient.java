@@ -544,6 +544,14 @@ public final class KvClient implements AutoCloseable {
     }
 
     <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, Kind kind) {
-        return UnaryCall.start(connections, method, request, kind, config.requestTimeout());
+        return send(method, request, kind, config.requestTimeout());
+    }
+
+    <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, Kind kind, Duration timeout) {
+        return UnaryCall.start(connections, method, request, kind, timeout);
+    }
+
+    Duration requestTimeout() {
+        return config.requestTimeout();
     }
 }

@@ -22,7 +22,7 @@ public final class Leadership extends HeldLock {
     public void proclaim(ByteString value) {
         var put = Put.of(key(), value).lease(lease());
         if (!client().txn(Txn.when(held()).then(put)).succeeded()) {
-            close();
+            keyDeleted();
             throw new RequestRefusedException("election: not leader", "FAILED_PRECONDITION", null);
         }
     }

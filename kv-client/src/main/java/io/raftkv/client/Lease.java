@@ -2,8 +2,8 @@ package io.raftkv.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that is renewed until it is closed. Keys that are attached to it, see {@link Put#lease}, exist as long as
@@ -21,8 +21,14 @@ public final class Lease implements AutoCloseable {
     private final Leases leases;
     private final long id;
     private final Duration ttl;
-    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+    /** Completes with the reason why the lease has ended. */
+    private final CompletableFuture<String> lost = new CompletableFuture<>();
+
     private volatile long endNanos;
+
+    /** Why the last renewal was refused; null if it was not. */
+    private volatile @Nullable String refusal;
 
     private Lease(Leases leases, LeaseGrantResult granted, long requestedNanos) {
         this.leases = leases;
@@ -36,7 +42,7 @@ public final class Lease implements AutoCloseable {
         return leases.grantAsync(ttl).thenApply(granted -> {
             var lease = new Lease(leases, granted, now);
             lease.endUnlessRenewed();
-            lease.renewAfter(lease.interval());
+            lease.renewAfter(lease.restOfInterval(now));
             return lease;
         });
     }
@@ -54,14 +60,15 @@ public final class Lease implements AutoCloseable {
     /** Whether the lease was closed, or may have ended because it could not be renewed. */
     public boolean isLost() {
         if (endNanos - System.nanoTime() <= 0) {
-            lost.complete(null);
+            var refused = refusal;
+            lost.complete("its lease could not be renewed in time" + (refused == null ? "" : " (" + refused + ")"));
         }
         return lost.isDone();
     }
 
     /** Completes when {@link #isLost()} becomes true. */
     public CompletableFuture<Void> lost() {
-        return lost.copy();
+        return lost.thenAccept(reason -> {});
     }
 
     /**
@@ -70,7 +77,23 @@ public final class Lease implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (lost.complete(null)) {
+        end("it was released");
+    }
+
+    /** Why {@link #isLost()} is true; null if it is false. */
+    @Nullable
+    String lossReason() {
+        return isLost() ? lost.join() : null;
+    }
+
+    /** How long the lease lasts without another renewal; zero if it is lost. */
+    Duration remaining() {
+        return isLost() ? Duration.ZERO : Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
+    }
+
+    /** Like {@link #close}, with another {@link #lossReason}. */
+    void end(String reason) {
+        if (lost.complete(reason)) {
             try {
                 Blocking.join(leases.revoke(id, Kind.REPEATABLE_WRITE));
             } catch (KvException unreachableOrGone) {
@@ -84,8 +107,9 @@ public final class Lease implements AutoCloseable {
         return TimeUnit.SECONDS.toNanos(ttl.toSeconds());
     }
 
-    private Duration interval() {
-        return ttl.dividedBy(3);
+    /** The TTL counts from the request, so a slow response must not delay the next renewal. */
+    private Duration restOfInterval(long requestedNanos) {
+        return ttl.dividedBy(3).minusNanos(System.nanoTime() - requestedNanos);
     }
 
     private void renewAfter(Duration delay) {
@@ -97,15 +121,17 @@ public final class Lease implements AutoCloseable {
             return;
         }
         long now = System.nanoTime();
-        var unused = leases.keepAliveAsync(id).whenComplete((left, failure) -> {
+        var unused = leases.keepAliveWithin(id, remaining()).whenComplete((renewed, failure) -> {
+            var refused = failure != null && Login.causeOf(failure) instanceof RequestRefusedException e ? e : null;
+            refusal = refused == null ? null : refused.getMessage();
             if (failure == null) {
-                endNanos = now + nanos(left);
+                endNanos = now + nanos(renewed.ttl());
                 endUnlessRenewed();
-                renewAfter(interval());
-            } else if (failure instanceof CompletionException wrapped
-                    && wrapped.getCause() instanceof RequestRefusedException) {
-                lost.complete(null);
+                renewAfter(restOfInterval(now));
+            } else if (refused != null && refused.code().equals("NOT_FOUND")) {
+                lost.complete("its lease was revoked or has expired");
             } else {
+                // Any other refusal, such as that of a login, says nothing about the lease.
                 renewAfter(PAUSE);
             }
         });

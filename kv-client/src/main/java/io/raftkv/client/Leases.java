@@ -91,8 +91,14 @@ public final class Leases {
 
     /** Like {@link #keepAliveForResult}, without blocking. */
     public CompletableFuture<LeaseKeepAliveResult> keepAliveForResultAsync(long id) {
+        return keepAliveWithin(id, client.requestTimeout());
+    }
+
+    /** Shortens the request timeout to {@code limit}, so that another server is tried while the lease still lasts. */
+    CompletableFuture<LeaseKeepAliveResult> keepAliveWithin(long id, Duration limit) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        return client.send(LeaseGrpc.getLeaseKeepAliveMethod(), request, Kind.REPEATABLE_WRITE)
+        var timeout = limit.compareTo(client.requestTimeout()) < 0 ? limit : client.requestTimeout();
+        return client.send(LeaseGrpc.getLeaseKeepAliveMethod(), request, Kind.REPEATABLE_WRITE, timeout)
                 .thenApply(answer -> {
                     if (answer.getTTL() <= 0) {
                         throw new RequestRefusedException("etcdserver: requested lease not found", "NOT_FOUND", null);

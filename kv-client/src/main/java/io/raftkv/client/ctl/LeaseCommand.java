@@ -1,7 +1,7 @@
 package io.raftkv.client.ctl;
 
+import io.raftkv.client.KvException;
 import io.raftkv.client.Leases;
-import io.raftkv.client.RequestRefusedException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,6 +14,9 @@ import picocli.CommandLine.Spec;
 @Command(name = "lease", description = "Manages leases. Keys that are attached to a lease are deleted when it ends.")
 final class LeaseCommand implements Runnable {
     private static final String ID = "The lease, as 'lease grant' prints it.";
+
+    /** The delay after a failed renewal. */
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Kvctl kvctl;
 
@@ -72,17 +75,46 @@ final class LeaseCommand implements Runnable {
             throws InterruptedException {
         try (var client = kvctl.connect()) {
             var ttl = renew(client.leases(), id);
-            while (!once) {
-                Thread.sleep(ttl.dividedBy(3));
-                try {
-                    ttl = renew(client.leases(), id);
-                } catch (RequestRefusedException ended) {
-                    kvctl.format(Style.SIMPLE).ended(id);
-                    return 0;
+            if (!once) {
+                renewUntilEnded(client.leases(), id, ttl);
+                kvctl.format(Style.SIMPLE).ended(id);
+                if (kvctl.style() == Style.JSON || kvctl.style() == Style.FIELDS) {
+                    // These formats print only renewals.
+                    spec.commandLine()
+                            .getErr()
+                            .println("kvctl lease keep-alive: lease " + Cells.lease(id) + " expired or revoked");
                 }
             }
         }
         return 0;
+    }
+
+    /**
+     * Returns when the cluster says that the lease has ended.
+     *
+     * @throws LostException if renewals have failed for as long as the lease lasts
+     */
+    private void renewUntilEnded(Leases leases, long id, Duration firstTtl) throws InterruptedException {
+        var ttl = firstTtl;
+        var delay = ttl.dividedBy(3);
+        long renewedNanos = System.nanoTime();
+        while (true) {
+            Thread.sleep(delay);
+            try {
+                ttl = renew(leases, id);
+                renewedNanos = System.nanoTime();
+                delay = ttl.dividedBy(3);
+            } catch (KvException failed) {
+                if (failed.code().equals("NOT_FOUND")) {
+                    return;
+                }
+                if (Duration.ofNanos(System.nanoTime() - renewedNanos).compareTo(ttl) >= 0) {
+                    throw new LostException("lease " + Cells.lease(id)
+                            + " could not be renewed in time, and may have expired: " + failed.getMessage());
+                }
+                delay = PAUSE;
+            }
+        }
     }
 
     private Duration renew(Leases leases, long id) {

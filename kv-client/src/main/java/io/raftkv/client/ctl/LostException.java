@@ -14,13 +14,13 @@ final class LostException extends RuntimeException {
      * Waits until a lock is lost or this process is ended with a signal, which releases the lock.
      *
      * @return the exit code after a signal
-     * @throws LostException with this message if the lock was lost
+     * @throws LostException with this message and the reason if the lock was lost
      */
     static int awaitLoss(HeldLock lock, String message) throws InterruptedException {
         var atExit = new AtExit(lock::close);
         lock.lost().join();
         if (atExit.cancel()) {
-            throw new LostException(message);
+            throw new LostException(message + ", because " + lock.lossReason());
         }
         return 0;
     }
