@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
@@ -99,6 +100,40 @@ public final class KvClient implements AutoCloseable {
     /** Like {@link #get(Get)}, without blocking. */
     public CompletableFuture<GetResult> getAsync(Get get) {
         return send(KVGrpc.getRangeMethod(), Requests.of(get), Kind.of(get)).thenApply(Answers::of);
+    }
+
+    /**
+     * Reads a range of any size in pages of a few MiB, all at one revision. A result of up to 1,000 small pairs takes
+     * one request. The pairs of all pages together are those that {@link #get(Get)} would return.
+     *
+     * <p>There is at least one page, and a page may be empty. Each has the header and the count of the whole result.
+     * {@link GetResult#more} is true if a page follows; in the last page, it says whether the limit left out pairs.
+     *
+     * <p>This method makes the first request, and iterating makes the others, so both throw the exceptions of a read. The
+     * request timeout applies to each request. Iterating fails with a {@link RequestRefusedException} if the revision is
+     * compacted meanwhile. The result can be iterated again, by one thread at a time.
+     *
+     * <p>A large result in another order than that of ascending keys is sorted by this client, in 64 MiB of memory. It
+     * reads the keys of the range once for each 64 MiB of them; if the order is by value, this includes the values.
+     */
+    public Iterable<GetResult> getInPages(Get get) {
+        return RangePages.read(this, get);
+    }
+
+    GetResult get(Get get, CallOptions options) {
+        return Answers.of(Blocking.join(UnaryCall.start(
+                connections,
+                KVGrpc.getRangeMethod(),
+                Requests.of(get),
+                Kind.of(get),
+                options,
+                config.requestTimeout())));
+    }
+
+    /** Executes a transaction that only reads. */
+    TxnResult read(Txn reads, CallOptions options) {
+        return Answers.of(Blocking.join(UnaryCall.start(
+                connections, TXN, Requests.of(reads), Kind.of(reads), options, config.requestTimeout())));
     }
 
     /** Writes one pair. */

@@ -41,6 +41,7 @@ final class UnaryCall<Q, A> {
     private final Q request;
     private final Kind kind;
     private final @Nullable String writeOfSession;
+    private final CallOptions options;
     private final Duration timeout;
     private final long deadline;
     private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
@@ -60,12 +61,14 @@ final class UnaryCall<Q, A> {
             Q request,
             Kind kind,
             @Nullable String writeOfSession,
+            CallOptions options,
             Duration timeout) {
         this.connections = connections;
         this.method = method;
         this.request = request;
         this.kind = kind;
         this.writeOfSession = writeOfSession;
+        this.options = options;
         this.timeout = timeout;
         this.deadline = System.nanoTime() + timeout.toNanos();
     }
@@ -76,7 +79,18 @@ final class UnaryCall<Q, A> {
      */
     static <Q, A> CompletableFuture<A> start(
             Connections connections, MethodDescriptor<Q, A> method, Q request, Kind kind, Duration timeout) {
-        var call = new UnaryCall<>(connections, method, request, kind, null, timeout);
+        return start(connections, method, request, kind, CallOptions.DEFAULT, timeout);
+    }
+
+    /** Starts a request with options for each attempt, such as a limit for the size of the response. */
+    static <Q, A> CompletableFuture<A> start(
+            Connections connections,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            Kind kind,
+            CallOptions options,
+            Duration timeout) {
+        var call = new UnaryCall<>(connections, method, request, kind, null, options, timeout);
         call.attempt();
         return call.result;
     }
@@ -88,7 +102,8 @@ final class UnaryCall<Q, A> {
      */
     static <Q, A> CompletableFuture<A> startInSession(
             Connections connections, MethodDescriptor<Q, A> method, Q request, String write, Duration timeout) {
-        var call = new UnaryCall<>(connections, method, request, Kind.SESSION_WRITE, write, timeout);
+        var call =
+                new UnaryCall<>(connections, method, request, Kind.SESSION_WRITE, write, CallOptions.DEFAULT, timeout);
         call.attempt();
         return call.result;
     }
@@ -120,9 +135,7 @@ final class UnaryCall<Q, A> {
         var departure = new Departure();
         ClientCall<Q, A> call = channel.newCall(
                 method,
-                CallOptions.DEFAULT
-                        .withDeadlineAfter(attemptNanos(), TimeUnit.NANOSECONDS)
-                        .withStreamTracerFactory(departure));
+                options.withDeadlineAfter(attemptNanos(), TimeUnit.NANOSECONDS).withStreamTracerFactory(departure));
         var headers = new Metadata();
         if (kind.needsLeader()) {
             headers.put(HAS_LEADER, "true");

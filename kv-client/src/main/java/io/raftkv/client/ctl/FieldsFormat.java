@@ -40,11 +40,17 @@ final class FieldsFormat implements Format {
     }
 
     @Override
-    public void get(GetResult result, Shown shown) {
-        header(result.header());
-        result.pairs().forEach(pair -> pair("", pair));
-        field("More", result.more());
-        field("Count", result.count());
+    public void get(Iterable<GetResult> pages, Shown shown) {
+        var rest = pages.iterator();
+        var page = rest.next();
+        header(page.header());
+        page.pairs().forEach(pair -> pair("", pair));
+        while (rest.hasNext()) {
+            page = rest.next();
+            page.pairs().forEach(pair -> pair("", pair));
+        }
+        field("More", page.more());
+        field("Count", page.count());
     }
 
     @Override

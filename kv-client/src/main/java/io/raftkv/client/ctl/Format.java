@@ -36,7 +36,16 @@ interface Format {
         ALL
     }
 
-    void get(GetResult result, Shown shown);
+    default void get(GetResult result, Shown shown) {
+        get(List.of(result), shown);
+    }
+
+    /**
+     * Prints the pages as one result, and holds only one of them at a time.
+     *
+     * @param pages as {@link io.raftkv.client.KvClient#getInPages} returns them; may be iterated twice
+     */
+    void get(Iterable<GetResult> pages, Shown shown);
 
     void put(PutResult result);
 

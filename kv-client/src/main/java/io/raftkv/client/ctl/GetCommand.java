@@ -21,7 +21,7 @@ final class GetCommand implements Callable<Integer> {
     public Integer call() {
         Get get = arguments.get(kvctl.words());
         try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).get(client.get(get), arguments.shown());
+            kvctl.format(Style.SIMPLE).get(client.getInPages(get), arguments.shown());
         }
         return 0;
     }

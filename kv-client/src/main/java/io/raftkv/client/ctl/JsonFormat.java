@@ -43,8 +43,24 @@ final class JsonFormat implements Format {
     }
 
     @Override
-    public void get(GetResult result, Shown shown) {
-        line(Json.of(json -> write(json, result)));
+    public void get(Iterable<GetResult> pages, Shown shown) {
+        var rest = pages.iterator();
+        var page = rest.next();
+        var first = page.header();
+        print("{\"header\":" + Json.of(header -> write(header, first)));
+        boolean hasPairs = false;
+        while (true) {
+            for (var pair : page.pairs()) {
+                print((hasPairs ? "," : ",\"kvs\":[") + Json.of(json -> write(json, pair)));
+                hasPairs = true;
+            }
+            if (!rest.hasNext()) {
+                break;
+            }
+            page = rest.next();
+        }
+        line((hasPairs ? "]" : "") + (page.more() ? ",\"more\":true" : "")
+                + (page.count() == 0 ? "" : ",\"count\":" + page.count()) + "}");
     }
 
     @Override
@@ -345,6 +361,10 @@ final class JsonFormat implements Format {
     }
 
     private void line(String json) {
-        out.writeBytes((json + "\n").getBytes(StandardCharsets.UTF_8));
+        print(json + "\n");
+    }
+
+    private void print(String json) {
+        out.writeBytes(json.getBytes(StandardCharsets.UTF_8));
     }
 }

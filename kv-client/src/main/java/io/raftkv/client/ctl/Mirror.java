@@ -25,8 +25,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * large. Leases are not copied. For use by one thread.
  */
 final class Mirror {
-    private static final int KEYS_PER_READ = 1_000;
-
     /** Below the default limit for a request, which is 1.5 MiB. */
     private static final int BYTES_PER_TXN = 1 << 20;
 
@@ -70,20 +68,16 @@ final class Mirror {
 
     /** Copies all keys as they are at one revision, and returns the header with that revision. */
     Header copyAll() throws InterruptedException {
-        var first = source.get(Get.of(KeyRange.prefix(prefix)).limit(KEYS_PER_READ));
-        var page = first;
+        var pages = source.getInPages(Get.of(KeyRange.prefix(prefix))).iterator();
         while (true) {
+            var page = pages.next();
             for (KeyValue pair : page.pairs()) {
                 put(pair);
             }
-            if (!page.more()) {
+            if (!pages.hasNext()) {
                 commit();
-                return first.header();
+                return page.header();
             }
-            var next = page.pairs().getLast().key().concat(ByteString.copyFrom(new byte[1]));
-            var rest = new KeyRange(next, KeyRange.prefix(prefix).end());
-            page = source.get(
-                    Get.of(rest).limit(KEYS_PER_READ).atRevision(first.header().revision()));
         }
     }
 
@@ -118,7 +112,9 @@ final class Mirror {
     }
 
     private void put(KeyValue pair) throws InterruptedException {
-        add(Put.of(renamed(pair.key()), pair.value()), pair.value().size());
+        add(
+                Put.of(renamed(pair.key()), pair.value()),
+                pair.key().size() + pair.value().size());
     }
 
     private ByteString renamed(ByteString key) {

@@ -37,11 +37,13 @@ final class SimpleFormat implements Format {
     }
 
     @Override
-    public void get(GetResult result, Shown shown) {
-        switch (shown) {
-            case PAIRS -> result.pairs().forEach(this::pair);
-            case VALUES -> result.pairs().forEach(pair -> line(pair.value()));
-            case COUNT -> line(Long.toString(result.count()));
+    public void get(Iterable<GetResult> pages, Shown shown) {
+        for (var page : pages) {
+            switch (shown) {
+                case PAIRS -> page.pairs().forEach(this::pair);
+                case VALUES -> page.pairs().forEach(pair -> line(pair.value()));
+                case COUNT -> line(Long.toString(page.count()));
+            }
         }
     }
 

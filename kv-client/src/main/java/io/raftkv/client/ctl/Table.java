@@ -2,6 +2,8 @@ package io.raftkv.client.ctl;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * An ASCII table with centred headings and right-aligned cells.
@@ -13,26 +15,34 @@ public record Table(List<String> headings, List<List<String>> rows) {
 
     @Override
     public String toString() {
-        List<Integer> widths = widths();
+        var text = new StringBuilder();
+        write(headings, rows::forEach, text::append);
+        return text.toString();
+    }
+
+    /**
+     * Writes a table without holding its rows.
+     *
+     * @param rows passes each row to its argument. It is called twice, first for the widths of the columns
+     * @param out receives the text in pieces
+     */
+    static void write(List<String> headings, Consumer<Consumer<List<String>>> rows, Consumer<String> out) {
+        var widths = new ArrayList<>(headings.stream().map(Table::length).toList());
+        var hasRows = new AtomicBoolean();
+        rows.accept(row -> {
+            hasRows.set(true);
+            for (int column = 0; column < widths.size(); column++) {
+                widths.set(column, Math.max(widths.get(column), length(row.get(column))));
+            }
+        });
         String rule = "+"
                 + String.join(
                         "+", widths.stream().map(width -> "-".repeat(width + 2)).toList()) + "+\n";
-        var text = new StringBuilder(rule);
-        text.append(line(headings, widths, Table::centered)).append(rule);
-        rows.forEach(row -> text.append(line(row, widths, Table::right)));
-        return rows.isEmpty() ? text.toString() : text.append(rule).toString();
-    }
-
-    private List<Integer> widths() {
-        var widths = new ArrayList<Integer>();
-        for (int column = 0; column < headings.size(); column++) {
-            int width = length(headings.get(column));
-            for (List<String> row : rows) {
-                width = Math.max(width, length(row.get(column)));
-            }
-            widths.add(width);
+        out.accept(rule + line(headings, widths, Table::centered) + rule);
+        if (hasRows.get()) {
+            rows.accept(row -> out.accept(line(row, widths, Table::right)));
+            out.accept(rule);
         }
-        return widths;
     }
 
     private interface Alignment {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Prints all results as tables. */
@@ -41,16 +42,13 @@ final class TableFormat implements Format {
     }
 
     @Override
-    public void get(GetResult result, Shown shown) {
+    public void get(Iterable<GetResult> pages, Shown shown) {
         switch (shown) {
-            case PAIRS -> pairs(result.pairs());
+            case PAIRS -> pairs(Cells.PAIR, pages, pair -> Cells.of(pair, text));
             case VALUES ->
-                print(new Table(
-                        List.of("VALUE"),
-                        result.pairs().stream()
-                                .map(pair -> Cells.of(pair, text).subList(1, 2))
-                                .toList()));
-            case COUNT -> print(new Table(List.of("COUNT"), List.of(List.of(Long.toString(result.count())))));
+                pairs(List.of("VALUE"), pages, pair -> Cells.of(pair, text).subList(1, 2));
+            case COUNT ->
+                row(List.of("COUNT"), Long.toString(pages.iterator().next().count()));
         }
     }
 
@@ -235,6 +233,13 @@ final class TableFormat implements Format {
     private void pairs(List<KeyValue> pairs) {
         print(new Table(
                 Cells.PAIR, pairs.stream().map(pair -> Cells.of(pair, text)).toList()));
+    }
+
+    private void pairs(List<String> headings, Iterable<GetResult> pages, Function<KeyValue, List<String>> cells) {
+        Table.write(
+                headings,
+                row -> pages.forEach(page -> page.pairs().forEach(pair -> row.accept(cells.apply(pair)))),
+                line -> out.writeBytes(line.getBytes(StandardCharsets.UTF_8)));
     }
 
     private void print(Table table) {

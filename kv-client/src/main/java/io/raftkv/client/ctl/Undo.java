@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,8 +62,6 @@ final class Undo {
             return 2L * former.key().size() + former.value().size();
         }
     }
-
-    private static final int KEYS_PER_PAGE = 1_000;
 
     /** The sizes of values are unknown before they are read. Two versions of so many of the largest fit into the heap. */
     private static final int KEYS_PER_BATCH = 32;
@@ -230,25 +229,16 @@ final class Undo {
     /** The keys of a range at one revision, in order and without their values. */
     private final class Keys {
         private final Deque<KeyValue> page = new ArrayDeque<>();
-        private final long at;
-        private @Nullable KeyRange rest;
+        private final Iterator<GetResult> pages;
 
         Keys(KeyRange range, long at) {
-            this.rest = range;
-            this.at = at;
+            pages = client.getInPages(Get.of(range).content(Get.Content.KEYS).atRevision(at))
+                    .iterator();
         }
 
         boolean hasNext() {
-            var unread = rest;
-            if (page.isEmpty() && unread != null) {
-                var read = client.get(Get.of(unread)
-                        .content(Get.Content.KEYS)
-                        .limit(KEYS_PER_PAGE)
-                        .atRevision(at));
-                page.addAll(read.pairs());
-                rest = read.more()
-                        ? new KeyRange(page.getLast().key().concat(ByteString.copyFrom(new byte[1])), unread.end())
-                        : null;
+            while (page.isEmpty() && pages.hasNext()) {
+                page.addAll(pages.next().pairs());
             }
             return !page.isEmpty();
         }
