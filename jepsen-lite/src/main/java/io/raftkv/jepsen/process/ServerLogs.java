@@ -25,11 +25,15 @@ final class ServerLogs {
     private static final Pattern EXCEPTION = Pattern.compile(
             "(?:Exception in thread \".*\" |Caused by: )?" + "(?<text>(?<type>[\\w.]+(?:Exception|Error))(?:: .*)?)");
 
+    /** A server must keep within its memory, whatever clients do. The number of threads depends on the machine. */
+    private static final Pattern BUG =
+            Pattern.compile("this is a bug|OutOf(?:Direct)?MemoryError(?!: unable to create native thread)");
+
     private static final String OWN_FRAME = "\tat io.raftkv.";
 
     private ServerLogs() {}
 
-    /** Checks that no server has logged an exception of the JDK as an error. */
+    /** Checks that no server has logged an exception of the JDK as an error, a lack of memory, or a bug. */
     static Verdict withoutExceptions(List<Place> places) {
         for (Place place : places) {
             if (Files.exists(place.log())) {
@@ -48,9 +52,15 @@ final class ServerLogs {
 
     static Optional<Verdict.Invalid> firstException(String server, BufferedReader log) throws IOException {
         boolean isError = false;
+        Optional<Verdict.Invalid> firstBug = Optional.empty();
         for (String line = log.readLine(); line != null; line = log.readLine()) {
             if (EVENT.matcher(line).lookingAt()) {
                 isError = ERROR.matcher(line).lookingAt();
+            }
+            var bug = BUG.matcher(line);
+            if (firstBug.isEmpty() && bug.find()) {
+                firstBug =
+                        Optional.of(new Verdict.Invalid(server + " logged: " + line, Set.of(bug.group()), List.of()));
             }
             var exception = EXCEPTION.matcher(line);
             if (isError && exception.matches() && Accidents.include(exception.group("type"))) {
@@ -58,7 +68,7 @@ final class ServerLogs {
                 return Optional.of(new Verdict.Invalid(text, Set.of(exception.group("type")), List.of()));
             }
         }
-        return Optional.empty();
+        return firstBug; // an exception with its origin would have said more
     }
 
     /** The first frame of this project in the stack trace that follows; empty if there is none. */

@@ -6,6 +6,7 @@ import io.raftkv.jepsen.checker.Verdict;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,17 @@ class ServerLogsTest {
             2026-01-01T00:00:00.000Z WARN  Peer - connection closed
             java.lang.IllegalStateException: closed
             """)).isEmpty();
+    }
+
+    @Test
+    void lackOfMemoryAndAdmittedBugsAreViolationsAtAnyLevel() throws IOException {
+        for (String line : List.of(
+                "java.lang.OutOfMemoryError: Cannot reserve 65536 bytes of direct buffer memory",
+                "Terminating due to java.lang.OutOfMemoryError: Java heap space",
+                "2026-01-01T00:00:00.000Z ERROR SystemLoop - a loop failed; this is a bug, please report it")) {
+            assertThat(found("2026-01-01T00:00:00.000Z WARN  Peer - closed\n" + line))
+                    .contains("S1 logged: " + line);
+        }
     }
 
     private static Optional<String> found(String log) throws IOException {
