@@ -31,6 +31,9 @@ final class ListCommand implements Callable<Integer> {
         out.println("Further nemeses for the workload keyspaces:");
         Nemeses.ofKeyspaces().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
         out.println();
+        out.println("Further nemeses for --world process:");
+        Nemeses.ofProcesses().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
+        out.println();
         out.println("Workloads for programs (--node):");
         NodeWorkloads.descriptions().forEach(this::print);
         out.println();

@@ -175,9 +175,14 @@ public final class Nemeses {
                             clientLinks(random, Duration.ofMillis(random.nextLong(50, 3_000)), random.nextInt(10))),
             new ShortReigns());
 
+    private static final List<Nemesis> OF_PROCESSES = List.of(
+            badClients(Fault.BadClients.Kind.SLOW, "extra clients read and upload at 40 kB a second"),
+            badClients(Fault.BadClients.Kind.SUSPENDED, "extra clients begin many calls, then neither read nor write"),
+            badClients(Fault.BadClients.Kind.GREEDY, "extra clients make hundreds of large calls at once"));
+
     private Nemeses() {}
 
-    /** All nemeses, in the order of the list. */
+    /** The nemeses for every simulated test, in the order of the list. Adding one changes the test of each drawn seed. */
     public static List<Nemesis> all() {
         return ALL;
     }
@@ -185,6 +190,11 @@ public final class Nemeses {
     /** Further nemeses, which need the workload {@code keyspaces}. */
     public static List<Nemesis> ofKeyspaces() {
         return KeyspaceNemeses.ALL;
+    }
+
+    /** Further nemeses, which need real processes. */
+    public static List<Nemesis> ofProcesses() {
+        return OF_PROCESSES;
     }
 
     /**
@@ -207,14 +217,15 @@ public final class Nemeses {
         if (name.equals(ANY_PARTITION)) {
             return new Strikes(name, "a partition of any kind", Nemeses::anyPartition);
         }
-        return Stream.of(ALL, ofKeyspaces(), List.<Nemesis>of(new FlappingPrimaries()))
+        return Stream.of(ALL, ofKeyspaces(), OF_PROCESSES, List.<Nemesis>of(new FlappingPrimaries()))
                 .flatMap(List::stream)
                 .filter(nemesis -> nemesis.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no nemesis '" + name + "', only none, "
                         + String.join(
                                 ", ",
-                                Stream.concat(ALL.stream(), ofKeyspaces().stream())
+                                Stream.of(ALL, ofKeyspaces(), OF_PROCESSES)
+                                        .flatMap(List::stream)
                                         .map(Nemesis::name)
                                         .toList())
                         + ", and several joined by +"));
@@ -263,6 +274,15 @@ public final class Nemeses {
                 (random, victims) -> new Episode(
                         List.of(fault.apply(random, victims.oneOrLeaders())),
                         List.of(new Fault.HealDisk(Target.Group.ALL), new Fault.Restart(Target.Group.ALL))));
+    }
+
+    private static Nemesis badClients(Fault.BadClients.Kind kind, String description) {
+        return new Strikes(
+                kind + "-clients",
+                description,
+                (random, victims) -> Episode.of(
+                        new Fault.BadClients(kind, victims.oneOrLeaders(), true),
+                        new Fault.BadClients(kind, Target.Group.ALL, false)));
     }
 
     // Nemeses that belong to no group.

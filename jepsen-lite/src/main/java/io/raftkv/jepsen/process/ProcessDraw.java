@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.process;
 
+import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Workloads;
 import java.time.Duration;
@@ -62,7 +63,11 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
      */
     public static ProcessDraw of(ProcessOptions options, @Nullable String workload, @Nullable String nemesis) {
         return new ProcessDraw(
-                workload == null ? workloadsOf(options.program()) : List.of(workload),
+                workload != null
+                        ? List.of(workload)
+                        : workloadsOf(options.program()).stream()
+                                .filter(name -> nemesis == null || fits(name, nemesis))
+                                .toList(),
                 nemesis != null
                         ? List.of(nemesis)
                         : ProcessWorld.possibleFaults(options).stream()
@@ -87,12 +92,21 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
                 .toList();
     }
 
+    /** Bad clients have no user, so they are refused with a workload that enables authentication. */
+    private static boolean fits(String workload, String nemesis) {
+        return Workloads.create(workload).rootPassword() == null
+                || Collections.disjoint(Nemeses.parse(nemesis), Nemeses.ofProcesses());
+    }
+
     /** Draws the test of a seed: a cluster under faults. Seed 1 has the first workload. */
     public TestSpec test(long seed) {
         var random = new SplittableRandom(seed).split();
         var names = new ArrayList<>(faults);
         Collections.shuffle(names, random);
         String workload = workloads.get(Math.floorMod(seed - 1, workloads.size()));
+        if (names.size() > 1) { // the only choice is the user's, and the run explains why it is refused
+            names.removeIf(name -> !fits(workload, name));
+        }
         return new TestSpec(
                 workload,
                 String.join("+", names.subList(0, Math.min(names.size(), random.nextInt(1, MOST_FAULTS + 1)))),

@@ -96,8 +96,11 @@ final class ProcessNemesis {
         };
     }
 
-    /** Injects a fault now, and returns whether it hit anything. */
-    boolean inject(Fault fault) {
+    /**
+     * Injects a fault now, and returns whether it hit anything. A fault that hits only later runs {@code onLateHit} then,
+     * on any thread.
+     */
+    boolean inject(Fault fault, Runnable onLateHit) {
         return switch (fault) {
             case Fault.Kill(var target) -> each(target, servers::kill);
             case Fault.Restart(var target) -> each(target, id -> done(() -> servers.restart(id)));
@@ -118,7 +121,7 @@ final class ProcessNemesis {
             case Fault.TransferLeadership(var to) -> members.transfer(to);
             case Fault.DiskCorrupt(var target, var path) -> each(target, id -> servers.damage(id, path));
             case Fault.Rebuild(var target) -> each(target, id -> done(() -> servers.restart(id)));
-            case Fault.OfService ofService -> service.inject(ofService);
+            case Fault.OfService ofService -> service.inject(ofService, onLateHit);
             case Fault.DiskFull(var target, var room) ->
                 each(target, id -> done(() -> disks.fill(servers.place(id), room)));
             case Fault.HealDisk(var target) -> each(target, id -> done(() -> disks.heal(servers.place(id))));

@@ -36,6 +36,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Runs one test with servers as processes, in real time. An object is for one run. */
 public final class ProcessWorld {
@@ -83,6 +84,8 @@ public final class ProcessWorld {
         var disks = disksOf(options.program());
         this.servers = new RealServers(options, network, clocks, places, spec.nodes(), workload.rootPassword());
         workplace.atEnd(servers::close);
+        var service = new ServiceFaults(servers, network, executor);
+        workplace.atEnd(service::endBadClients);
         workplace.atEnd(executor::shutdownNow);
         this.nemesis = new ProcessNemesis(
                 servers,
@@ -90,7 +93,7 @@ public final class ProcessWorld {
                 clocks,
                 disks,
                 new MembershipFaults(servers, network, options.program()),
-                new ServiceFaults(servers, network, executor),
+                service,
                 executor,
                 broken -> failedInjections.add("a fault failed after its injection: " + broken.getMessage()));
         this.recovery = new Recovery(servers);
@@ -139,7 +142,7 @@ public final class ProcessWorld {
         try (var workplace = Workplace.open()) {
             var any = TestSpec.of("register", "none", 1).time(Duration.ofMinutes(10));
             var nemesis = new ProcessWorld(any, Schedule.NONE, options, line -> {}, workplace).nemesis;
-            return Nemeses.all().stream()
+            return Stream.concat(Nemeses.all().stream(), Nemeses.ofProcesses().stream())
                     .map(Nemesis::name)
                     .filter(name -> any.nemesis(name).schedule().steps().stream()
                             .allMatch(step -> nemesis.objection(step.fault()).isEmpty()))
@@ -235,7 +238,9 @@ public final class ProcessWorld {
 
     private void refuseUnsupported() {
         for (Step step : schedule.steps()) {
-            String objection = nemesis.objection(step.fault());
+            String objection = step.fault() instanceof Fault.BadClients && workload.rootPassword() != null
+                    ? "these clients have no user, and the workload " + spec.workload() + " enables authentication"
+                    : nemesis.objection(step.fault());
             if (!objection.isEmpty()) {
                 throw new HarnessException(step.nemesis() + " cannot be done here: " + objection);
             }
@@ -304,7 +309,7 @@ public final class ProcessWorld {
     private void inject(Step step) {
         try {
             recorder.fault(step);
-            boolean hit = nemesis.inject(step.fault());
+            boolean hit = nemesis.inject(step.fault(), () -> struck.add(step.nemesis()));
             nemesis.clocksAfter(step.fault()).forEach(reading -> recorder.observed("clock", reading));
             if (hit && step.phase() == Step.Phase.START) {
                 struck.add(step.nemesis());

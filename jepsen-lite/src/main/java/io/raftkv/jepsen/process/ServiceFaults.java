@@ -17,6 +17,8 @@ import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -41,10 +43,14 @@ final class ServiceFaults {
     private static final ByteString NO_END = ByteString.copyFromUtf8("\0");
     private static final int READS_PER_WRITE = 3;
 
+    private record Victim(long server, Fault.BadClients.Kind kind) {}
+
     private final RealServers servers;
     private final Network network;
     private final ScheduledExecutorService executor;
     private final List<ManagedChannel> crowdChannels = new ArrayList<>();
+    private final Map<Victim, BadClients> badClients = new ConcurrentHashMap<>();
+    private @Nullable Traffic traffic;
     private @Nullable ScheduledFuture<?> crowd;
     private @Nullable ScheduledFuture<?> alarmWatch;
     private boolean isAlarmed;
@@ -55,14 +61,18 @@ final class ServiceFaults {
         this.executor = executor;
     }
 
-    /** Injects a fault and returns whether it hit anything. */
-    boolean inject(Fault.OfService fault) {
+    /** Injects a fault and returns whether it hit anything. A fault that hits only later runs {@code onLateHit} then. */
+    boolean inject(Fault.OfService fault, Runnable onLateHit) {
         return switch (fault) {
             case Fault.OfKeyspaces onlySimulated -> false;
             case Fault.Compact(long keep) -> compact(keep);
             case Fault.Defragment(var target, var lasts) -> defragment(target);
             case Fault.NoSpace(boolean isActive) -> setAlarm(isActive);
             case Fault.Overload(int requestsPerSecond) -> setOverload(requestsPerSecond);
+            case Fault.BadClients clients -> {
+                setBadClients(clients, onLateHit);
+                yield false;
+            }
             case Fault.ClientLinks links -> {
                 network.setClientConditions(links);
                 yield true;
@@ -78,7 +88,31 @@ final class ServiceFaults {
     void healAll() {
         network.healClients();
         endOverload();
+        endBadClients();
         isAlarmed = false;
+    }
+
+    /** Stops all slow, suspended and greedy clients. Any thread may call it. */
+    void endBadClients() {
+        badClients.values().forEach(BadClients::close);
+        badClients.clear();
+    }
+
+    private void setBadClients(Fault.BadClients fault, Runnable onHit) {
+        if (traffic == null) {
+            traffic = Traffic.withoutChanges();
+        }
+        for (long id : fault.target().in(servers)) {
+            var victim = new Victim(id, fault.kind());
+            BadClients former = badClients.remove(victim);
+            if (former != null) {
+                former.close();
+            }
+            if (fault.isActive() && servers.exists(id)) {
+                var address = network.testerAddress(servers.place(id));
+                badClients.put(victim, BadClients.start(fault.kind(), address, traffic, onHit));
+            }
+        }
     }
 
     private boolean setAlarm(boolean isActive) {

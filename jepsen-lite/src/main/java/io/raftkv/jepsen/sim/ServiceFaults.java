@@ -47,6 +47,7 @@ final class ServiceFaults {
                 crowd.leave();
                 yield requestsPerSecond == 0 ? noEffect() : crowd.come(requestsPerSecond);
             }
+            case Fault.BadClients onlyReal -> noEffect();
             case Fault.ClientLinks links -> noEffect();
             case Fault.HealClients heal -> noEffect();
             case Fault.OfKeyspaces ofOthers -> noEffect();

@@ -4,6 +4,7 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.run.Operations;
@@ -171,10 +172,18 @@ public final class SimulatedRun<A extends Invocation> {
                 surroundings);
     }
 
-    /** Schedules faults. Their times count from the start of the run and must not have passed. */
+    /**
+     * Schedules faults. Their times count from the start of the run and must not have passed.
+     *
+     * @throws HarnessException if a fault needs real processes
+     */
     public void schedule(Schedule faults) {
         asked = asked.and(faults);
         for (Step step : faults.steps()) {
+            if (step.fault() instanceof Fault.BadClients) {
+                throw new HarnessException(
+                        step.nemesis() + " needs real connections, which the simulation lacks: use --world process");
+            }
             simulation.schedule(
                     step.at().toNanos() - simulation.now(),
                     () -> MomentWatch.await(simulation, cluster(), step.moment(), () -> attempt(step)));

@@ -82,6 +82,19 @@ class JepsenLiteTest {
     }
 
     @Test
+    void badClientsAreListedAndRefusedInOneLineWhereTheyAreImpossible() {
+        assertThat(run("list")).isZero();
+        assertThat(text(out)).contains("slow-clients", "suspended-clients", "greedy-clients");
+
+        assertThat(run("run", "--nemesis=kill+slow-clients")).isEqualTo(2);
+        assertThat(text(err).lines()).singleElement().asString().contains("slow-clients", "use --world process");
+
+        assertThat(run("run", "--world=process", "--workload=auth", "--nemesis=greedy-clients"))
+                .isEqualTo(2);
+        assertThat(text(err)).contains("greedy-clients cannot be done here", "enables authentication");
+    }
+
+    @Test
     void searchPrintsTheLineThatRepeatsWhatItFound() {
         assertThat(run("run", "--within=1h", "--workload=set", "--nemesis=disk-lost-writes"))
                 .isEqualTo(1);

@@ -32,6 +32,15 @@ class ProcessWorldIT {
     }
 
     @Test
+    void badClientsChangeNoKeyAndNoRevision() {
+        assertGood("store", "slow-clients+suspended-clients+greedy-clients", """
+                500ms slow-clients start slow-clients S1 on
+                500ms suspended-clients start suspended-clients S2 on
+                500ms greedy-clients start greedy-clients S3 on
+                """, ProcessOptions.USUAL);
+    }
+
+    @Test
     void elementsSurviveChangesOfMembers() {
         var replacement = MembershipChange.of(
                 new MembershipChange.Step.Join(4, SimulatedCluster.addressOf(4)), new MembershipChange.Step.Remove(1));

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The rules of a search with real processes, with a made-up world and clock. */
@@ -74,6 +75,19 @@ class RealRunsTest {
         var wrong = new Finding("set", new Verdict.Invalid("lost"));
 
         assertThat(search(test -> result(test, Recovery.LIMIT, wrong))).isNotEmpty();
+    }
+
+    @Test
+    void badClientsAreDrawnForEveryWorkloadButAuth() {
+        var draw = ProcessDraw.of(ProcessOptions.USUAL, null, null);
+
+        assertThat(LongStream.range(0, 2_000).mapToObj(draw::test))
+                .filteredOn(test -> test.nemesis().contains("-clients"))
+                .extracting(TestSpec::workload)
+                .hasSameElementsAs(ProcessDraw.of(ProcessOptions.USUAL, null, "slow-clients")
+                        .workloads())
+                .contains("store")
+                .doesNotContain("auth");
     }
 
     private List<TestResult> search(Function<TestSpec, TestResult> world) {

@@ -175,6 +175,30 @@ public sealed interface Fault {
     record Overload(int requestsPerSecond) implements OfService {}
 
     /**
+     * Extra clients make servers hold much memory for them. This needs real connections, so no simulation can do it.
+     *
+     * @param target the servers to which they connect
+     * @param isActive whether the clients of this kind start or stop
+     */
+    record BadClients(Kind kind, Target target, boolean isActive) implements OfService {
+
+        /** How the clients misbehave. */
+        public enum Kind {
+            /** They read responses and send requests very slowly. */
+            SLOW,
+            /** They begin many calls, and then neither read nor write. */
+            SUSPENDED,
+            /** They make hundreds of large calls at the same time. */
+            GREEDY;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+    }
+
+    /**
      * Delays or loses messages between clients and servers.
      *
      * @param client number of the client, from 1; 0 for all

@@ -60,6 +60,8 @@ final class FaultText {
             case Fault.Defragment(var target, var lasts) -> "defragment " + target + " " + write(lasts);
             case Fault.NoSpace(var isActive) -> "no-space " + (isActive ? ON : OFF);
             case Fault.Overload(var requestsPerSecond) -> "overload " + requestsPerSecond;
+            case Fault.BadClients(var kind, var target, var isActive) ->
+                kind + "-clients " + target + " " + (isActive ? ON : OFF);
             case Fault.ClientLinks(var client, var way, var delay, var loss) ->
                 "client-links " + (client == 0 ? ALL : CLIENT + client) + " " + way + " delay " + write(delay)
                         + " loss " + loss;
@@ -117,6 +119,9 @@ final class FaultText {
             case "defragment" -> new Fault.Defragment(words.nextTarget(), readDuration(words.next()));
             case "no-space" -> new Fault.NoSpace(readSwitch(words.next()));
             case "overload" -> new Fault.Overload(Integer.parseInt(words.next()));
+            case "slow-clients" -> readBadClients(Fault.BadClients.Kind.SLOW, words);
+            case "suspended-clients" -> readBadClients(Fault.BadClients.Kind.SUSPENDED, words);
+            case "greedy-clients" -> readBadClients(Fault.BadClients.Kind.GREEDY, words);
             case "client-links" -> readClientLinks(words);
             case "heal-clients" -> new Fault.HealClients();
             case "add-keyspace" -> new Fault.AddKeyspace(words.next());
@@ -203,6 +208,10 @@ final class FaultText {
                 loss,
                 duplicates,
                 bytes.equals(ANY) ? LinkConditions.UNLIMITED : Long.parseLong(bytes));
+    }
+
+    private static Fault readBadClients(Fault.BadClients.Kind kind, Words words) {
+        return new Fault.BadClients(kind, words.nextTarget(), readSwitch(words.next()));
     }
 
     private static Fault readClientLinks(Words words) {

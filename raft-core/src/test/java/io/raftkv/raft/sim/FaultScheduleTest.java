@@ -76,7 +76,10 @@ class FaultScheduleTest {
             at(40, new Fault.MoveReplica("events", new Target.Server(4))),
             at(41, new Fault.Drain(Target.Group.ALL, false)),
             at(42, new Fault.LoseMachine(Target.Group.LEADERS)),
-            at(43, new Fault.LoseReplica("events", new Target.Server(2))));
+            at(43, new Fault.LoseReplica("events", new Target.Server(2))),
+            at(44, new Fault.BadClients(Fault.BadClients.Kind.SLOW, new Server(1), true)),
+            at(45, new Fault.BadClients(Fault.BadClients.Kind.SUSPENDED, Group.LEADERS, true)),
+            at(46, new Fault.BadClients(Fault.BadClients.Kind.GREEDY, Group.ALL, false)));
 
     private static final String WRITTEN = """
             0ms power-loss S2
@@ -122,7 +125,10 @@ class FaultScheduleTest {
             40ms move-replica events S4
             41ms drain all off
             42ms lose-machine leaders
-            43ms lose-replica events S2""";
+            43ms lose-replica events S2
+            44ms slow-clients S1 on
+            45ms suspended-clients leaders on
+            46ms greedy-clients all off""";
 
     private static Timed at(long millis, Fault fault) {
         return new Timed(Duration.ofMillis(millis), fault);
