@@ -308,11 +308,37 @@ jobs:
           run 15 --workload lease --nemesis kill+clock-drift
           run 16 --workload lock --nemesis partition-one+pause
           run 17 --workload session --nemesis partition-half+kill
+          run 18 --workload store --nemesis slow-clients+suspended-clients+greedy-clients
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: jepsen-reports
           path: target/jepsen
+
+  client-memory:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        flags: ["", "-Draftkv.http2=grpc-netty"]
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # Slow, suspended, greedy and ordinary clients, five minutes each: the default heap, -Xmx2g, and forwarded calls.
+      - run: >
+          mvn -B -pl jepsen-lite -am verify -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false
+          -Dit.test=ClientMemoryIT -Dfailsafe.failIfNoSpecifiedTests=false
+          -Draftkv.clients.seconds=300 -Draftkv.clients.flags=${{ matrix.flags }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: client-memory-logs-${{ strategy.job-index }}
+          path: jepsen-lite/target/client-memory
 
   released-etcd:
     runs-on: ubuntu-latest
