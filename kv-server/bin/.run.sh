@@ -18,8 +18,8 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #                          lets a server that has become idle shrink its heap without a long pause (HeapReturn)
 #   Xss                    allows each thread to parse the most deeply nested transaction, which needs a quarter of this
 #                          size; unused parts of a stack take no memory
-#   Xmx                    limits the heap: uncommitted entries (64 MiB), the log's cache (16 MiB) and current requests
-#   MaxDirectMemorySize    limits the network's buffers
+#   Xmx                    limits the heap: uncommitted entries (64 MiB), the log's cache (16 MiB) and the budget for clients.
+#                          The network's buffers may grow as large, so a larger heap raises that budget (MemoryBudget)
 #   leakDetection          would record a stack trace for one buffer in 128, which is useful only for developers
 #   ExitOnOutOfMemoryError stops a server without memory, which could otherwise keep running in part; its peers continue
 #   native-dir             keeps RocksDB's library unpacked, which saves a quarter of a second of processor time
@@ -41,7 +41,7 @@ if [[ -z "${ROCKSDB_MUSL_LIBC:-}" ]]; then
   if compgen -G "/lib/ld-musl-*" >/dev/null; then ROCKSDB_MUSL_LIBC=true; fi
 fi
 jvm_flags=(
-  -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:MaxDirectMemorySize=256m -XX:ReservedCodeCacheSize=64m
+  -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:ReservedCodeCacheSize=64m
   -XX:+ExplicitGCInvokesConcurrent
   -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled "-Draftkv.native-dir=${cache:+$cache/native}"
   -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200

@@ -205,6 +205,7 @@
         <include>jepsen-lite/nodes.md</include>
         <include>kv-client/README.md</include>
         <include>kv-server/README.md</include>
+        <include>kv-server/client-memory.md</include>
         <include>kv-server/production.md</include>
         <include>raft-core/README.md</include>
         <include>raft-core/exercises/README.md</include>

@@ -2,7 +2,6 @@ package io.raftkv.server;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.node.Environment;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.watch.WatchMemory;
 import java.util.concurrent.Executor;
 
@@ -13,7 +12,9 @@ import java.util.concurrent.Executor;
  * @param chores runs the loops that only check something regularly
  * @param readers runs reads of the store
  * @param passwords hashes and checks passwords; rejects work if too much is waiting
- * @param answers limits the memory of responses
+ * @param resultBytes limits what is built for clients before their connections can be charged: the responses of one batch
+ *     of writes, and the events of one revision. Its watches may take half as much
+ * @param uncommittedBytes how much its leader accepts before it is committed
  * @param watches limits the memory of watches, together with those of other keyspaces
  * @param registry receives the meters of its parts
  */
@@ -22,6 +23,7 @@ record Allowance(
         Environment chores,
         Executor readers,
         Executor passwords,
-        AnswerMemory answers,
+        long resultBytes,
+        long uncommittedBytes,
         WatchMemory watches,
         MeterRegistry registry) {}

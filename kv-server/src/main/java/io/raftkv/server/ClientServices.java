@@ -78,12 +78,7 @@ final class ClientServices {
      */
     List<BindableService> open(List<BindableService> aboutTheCluster, BooleanSupplier isRetiring) {
         var maintenance = new MaintenanceService(
-                replica.node(),
-                replica.store(),
-                replica.requests(),
-                replica.alarms(),
-                allowance.answers(),
-                allowance.registry());
+                replica.node(), replica.store(), replica.requests(), replica.alarms(), allowance.registry());
         var aboutUsers = new AuthService(
                 new Accounts(replica.requests(), replica.store(), level, passwords), logins, replica.store()::header);
         var untilRetired = Stream.concat(aboutTheData(), Stream.of(aboutUsers))
@@ -100,10 +95,10 @@ final class ClientServices {
         var leases = leases();
         var waiting = new Waiting(new Line(replica.requests(), watches), leases);
         return Stream.of(
-                sessions.recognizedBy(new KvService(replica.requests(), allowance.answers())),
+                sessions.recognizedBy(new KvService(replica.requests())),
                 sessions,
                 new WatchService(watches),
-                new LeaseService(leases, allowance.answers(), replica.store()::header),
+                new LeaseService(leases, replica.store()::header),
                 new LockService(waiting, replica.requests(), replica.headers()),
                 new ElectionService(waiting, replica.headers()));
     }
@@ -116,10 +111,10 @@ final class ClientServices {
                 new Watches.Limits(
                         limits.maxWatches(),
                         limits.maxWatchesPerConnection(),
-                        allowance.answers().maxBytes() / 4,
+                        allowance.resultBytes() / 2,
                         allowance.watches()));
         var watches = parts.add(new Watches(
-                allowance.environment(), replica.store(), allowance.answers(), settings, replica.headers()::at));
+                allowance.environment(), replica.store(), allowance.resultBytes(), settings, replica.headers()::at));
         watches.register(allowance.registry());
         return watches;
     }

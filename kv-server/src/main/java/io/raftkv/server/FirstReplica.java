@@ -17,7 +17,6 @@ import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.keyspace.FirstKeyspace;
 import io.raftkv.server.keyspace.KeyspaceAdmin;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.CommonLevel;
@@ -169,11 +168,18 @@ final class FirstReplica {
                 .withHeadStart(config.timers().headStart())
                 .observedBy(trace(config, parts));
         var registry = machine.meters().registry();
-        var answers = AnswerMemory.ofThisProcess();
-        answers.register(registry);
+
         var passwords = passwordThreads();
         parts.add(passwords::shutdownNow);
-        return new Allowance(environment, environment, readers, passwords, answers, WatchMemory.unlimited(), registry);
+        return new Allowance(
+                environment,
+                environment,
+                readers,
+                passwords,
+                Runtime.getRuntime().maxMemory() / 8,
+                RaftConfig.Windows.DEFAULTS.maxUncommittedBytes(),
+                WatchMemory.unlimited(),
+                registry);
     }
 
     /** Announces this member, answers other servers, and notices changes that concern this member. */

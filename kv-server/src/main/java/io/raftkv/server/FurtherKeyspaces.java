@@ -13,7 +13,6 @@ import io.raftkv.server.api.Whereabouts;
 import io.raftkv.server.keyspace.ControlPlane;
 import io.raftkv.server.keyspace.ControlSettings;
 import io.raftkv.server.keyspace.Launch;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.members.Handover;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.watch.WatchMemory;
@@ -31,9 +30,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class FurtherKeyspaces {
 
-    /** A backup needs most of this. */
-    private static final long LEAST_ANSWER_BYTES = 32L << 20;
-
+    private static final long RESULT_BYTES =
+            Math.max(16L << 20, Runtime.getRuntime().maxMemory() / 32);
     private static final int MAX_WAITING_PASSWORDS = 50;
 
     private static final long MAX_WAKE_MILLIS = 500;
@@ -47,7 +45,7 @@ final class FurtherKeyspaces {
     private final Whereabouts whereabouts;
     private final Executor readers = ThreadShare.pool("keyspace-read", 2 * PROCESSORS);
     private final Executor passwords = ThreadShare.pool("keyspace-password", Math.max(1, PROCESSORS / 4));
-    private final AnswerMemory answers = new AnswerMemory(Runtime.getRuntime().maxMemory() / 8);
+
     private final WatchMemory watches = new WatchMemory(Runtime.getRuntime().maxMemory() / 16);
     private final Routes routes;
     private final HostedReplicas replicas;
@@ -87,7 +85,6 @@ final class FurtherKeyspaces {
                 whereabouts,
                 machine.peers().channels(),
                 local,
-                this::answersOfOne,
                 config.timers().electionTimeout().multipliedBy(3)));
         forwarder.register(machine.meters().registry());
         catalog.store().onCatalogChange(forwarder::forgetFormerMachines); // the controller records each removal
@@ -134,10 +131,6 @@ final class FurtherKeyspaces {
         running.remove(replica);
     }
 
-    private AnswerMemory answersOfOne() {
-        return answers.part(Math.max(answers.maxBytes() / 2, LEAST_ANSWER_BYTES));
-    }
-
     private RaftNode<?> open(
             Launch launch,
             Environment hosted,
@@ -150,7 +143,8 @@ final class FurtherKeyspaces {
                 chores,
                 new ThreadShare(readers, PROCESSORS, Integer.MAX_VALUE), // the limit on calls bounds its queue
                 new ThreadShare(passwords, 1, MAX_WAITING_PASSWORDS),
-                answersOfOne(),
+                RESULT_BYTES,
+                FurtherReplica.MAX_UNCOMMITTED_BYTES,
                 watches,
                 new CompositeMeterRegistry()); // records nothing; see KeyspaceMeters
         var replica = new FurtherReplica(machine, whereabouts, launch, store, allowance, onWrite, parts);

@@ -48,7 +48,7 @@ final class FurtherReplica {
     private static final long MAX_IN_FLIGHT_BYTES = 4 << 20;
 
     private static final long MAX_APPEND_BYTES = 256 << 10;
-    private static final long MAX_UNCOMMITTED_BYTES = 8 << 20;
+    static final long MAX_UNCOMMITTED_BYTES = 8 << 20;
 
     /** The log is shortened when it has grown by this much. */
     private static final long PERSIST_BYTES = 16 << 20;

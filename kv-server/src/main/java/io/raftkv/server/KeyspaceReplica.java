@@ -50,8 +50,11 @@ record KeyspaceReplica(
         Alarms alarms,
         ResponseHeaders headers) {
 
-    /** Room for requests of the member itself, such as those that end leases, when clients use up their limit. */
+    /** Room for requests of the member itself, such as those that end leases, when clients use up their limit and its reserve of a sixteenth. */
     private static final int OWN_REQUESTS = 2_000;
+
+    /** Three members can fill their windows for large proposals, and the leader still accepts small ones. */
+    private static final int WINDOWS_PER_LEADER = 4;
 
     /**
      * The configuration of a node, as far as it is the same for all keyspaces.
@@ -61,15 +64,16 @@ record KeyspaceReplica(
     static RaftNodeConfig nodeConfig(ServerConfig config, long clusterId, RaftConfig raft, ClientLimits limits) {
         var defaults = RaftNodeConfig.of(clusterId, raft);
         return defaults.withMaxCommandBytes(config.limits().maxRequestBytes())
-                .withRequests(limits.maxWaitingRequests() + OWN_REQUESTS, defaults.requestTimeout())
+                .withRequests(
+                        (int) Math.min(Integer.MAX_VALUE, limits.maxWaitingRequests() * 17L / 16 + OWN_REQUESTS),
+                        defaults.requestTimeout())
                 .withPersistEvery(new RaftNodeConfig.PersistEvery(
                         config.logKeeping().persistEntries(), RaftNodeConfig.PersistEvery.DEFAULTS.bytes()));
     }
 
     /** Starts the node for a store. Adds everything that must be closed to {@code parts}. */
     static RaftNode<KvResult> startNode(RaftNodeConfig config, MvccStore store, Allowance allowance, OpenParts parts) {
-        var stateMachine = new KvStateMachine(
-                store, new SecureRandom(), allowance.answers().maxBytes() / 2);
+        var stateMachine = new KvStateMachine(store, new SecureRandom(), allowance.resultBytes());
         return parts.add(RaftNode.start(config, allowance.environment(), stateMachine, allowance.registry()));
     }
 
@@ -95,7 +99,8 @@ record KeyspaceReplica(
                         new RequestChecker(config.limits().maxTxnOps()),
                         config.limits().maxRequestBytes(),
                         allowance.readers(),
-                        quota)
+                        quota,
+                        allowance.uncommittedBytes() / WINDOWS_PER_LEADER)
                 .readableAfter(node.read().handle((index, noLeader) -> null));
         var alarms = new Alarms(requests, store, new CommonLevel(node, requests));
         alarms.register(allowance.registry());

@@ -10,6 +10,7 @@ import io.raftkv.server.api.LocalKeyspaces;
 import io.raftkv.server.api.PeerDiscoveryService;
 import io.raftkv.server.api.WaitingPorts;
 import io.raftkv.server.auth.Tokens;
+import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.faults.AdjustableClock;
@@ -116,7 +117,9 @@ public final class KvServer implements AutoCloseable {
         certificateExpiry.register(meters.registry());
         var discovery = new PeerDiscoveryService(identity, clock);
         var local = new LocalKeyspaces(config.clientConnections().limits());
-        var forwarding = new ForwardingService(local, () -> ThreadShare.pool("forwarded", 1));
+        var budget = parts.add(MemoryBudget.ofThisProcess());
+        budget.register(meters.registry());
+        var forwarding = new ForwardingService(local, budget, () -> ThreadShare.pool("forwarded", 1));
         var transport = parts.add(ThisMachine.transport(config, identity, List.of(discovery, forwarding), meters));
         var machine = new ThisMachine(config, identity, clock, meters, transport, discovery, peerClient, tokens);
 
@@ -126,7 +129,8 @@ public final class KvServer implements AutoCloseable {
         var observer = monitoring.start(meters, node, peerClient, clock);
         var further = new FurtherKeyspaces(machine, first, local, observer, parts);
         waitingPorts.close();
-        var ports = parts.add(ClientPorts.open(config, services, pages(first, machine), observer, further.routes()));
+        var ports = parts.add(
+                ClientPorts.open(config, services, pages(first, machine), budget, observer, further.routes()));
         Practice.begin(config, ports, parts);
         logStart(config, identity, node);
         return new KvServer(parts, identity, first, further);

@@ -25,6 +25,7 @@
  * <tr><td>{@code watch}, {@code lease}, {@code lock}, {@code auth}</td><td>as their names say; {@code auth} is about logins
  *     </td></tr>
  * <tr><td>{@code upkeep}</td><td>alarms, automatic compaction, comparison of the members' data, disks, certificates</td></tr>
+ * <tr><td>{@code budget}</td><td>the limit on the memory that is held for clients</td></tr>
  * <tr><td>{@code keyspace}</td><td>places and moves the replicas of keyspaces</td></tr>
  * <tr><td>{@code api}</td><td>the gRPC services, which only translate, the ports for clients, and the routes to
  *     keyspaces</td></tr>

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.node.Loop;
-import io.raftkv.server.kv.AnswerMemory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,22 +29,6 @@ class SharesTest {
         }
 
         assertThat(done).containsExactly("busy", "quiet", "busy", "busy");
-    }
-
-    @Test
-    void responsesCountForTheirKeyspaceAndForAll() {
-        var all = new AnswerMemory(3 << 20);
-        var one = all.part(2 << 20);
-        var other = all.part(2 << 20);
-        var response = one.open();
-        assertThat(response.take(2 << 20)).isTrue();
-
-        assertThat(one.open().take(1 << 19)).isFalse();
-        assertThat(other.open().take(2 << 20)).isFalse();
-        assertThat(other.takenBytes()).isZero();
-        response.close();
-        assertThat(all.takenBytes()).isZero();
-        assertThat(other.open().take(2 << 20)).isTrue();
     }
 
     @Test

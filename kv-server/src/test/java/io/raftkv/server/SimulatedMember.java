@@ -1,5 +1,7 @@
 package io.raftkv.server;
 
+import static org.awaitility.Awaitility.await;
+
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
@@ -40,7 +42,8 @@ public final class SimulatedMember {
     /** A member whose store has a maximum size; negative for none. */
     public SimulatedMember(long quotaBytes) {
         quota = new SpaceQuota(quotaBytes, store::sizeInBytes);
-        replicated = new ReplicatedStore(node, store, new RequestChecker(128), 4_096, Runnable::run, quota);
+        replicated =
+                new ReplicatedStore(node, store, new RequestChecker(128), 4_096, Runnable::run, quota, Long.MAX_VALUE);
     }
 
     public Simulation simulation() {

@@ -21,7 +21,6 @@ import io.raftkv.server.auth.Passwords;
 import io.raftkv.server.auth.Tokens;
 import io.raftkv.server.config.ServerConfig.Auth.CommonNames;
 import io.raftkv.server.config.TokenSettings;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.lock.Waiting;
 import io.raftkv.server.members.CommonLevel;
@@ -40,8 +39,6 @@ import java.util.stream.Stream;
 /** Creates the gRPC services of a simulated server. They are those of a real one, behind the same check of tokens. */
 final class GrpcServices {
 
-    private static final long MAX_ANSWER_BYTES = 1 << 20;
-
     /** The lowest that bcrypt allows: about a millisecond for each password. */
     private static final int BCRYPT_COST = 4;
 
@@ -58,7 +55,7 @@ final class GrpcServices {
             Function<Duration, CompletableFuture<Void>> timer) {
         ReplicatedStore replicated = waiting.line().store();
         var headers = new ResponseHeaders(0, 0, node::term);
-        var memory = new AnswerMemory(MAX_ANSWER_BYTES);
+
         var level = new CommonLevel(node, replicated);
         var passwords = new PasswordWorker(new Passwords(BCRYPT_COST, random), Runnable::run);
         var logins = new Logins(replicated, store, passwords, Tokens.of(TOKENS), random);
@@ -74,11 +71,11 @@ final class GrpcServices {
                 Integer.MAX_VALUE,
                 MembershipChange.Safety.KEEP_LIVING_QUORUM);
         return Stream.of(
-                        sessions.recognizedBy(new KvService(replicated, memory)),
+                        sessions.recognizedBy(new KvService(replicated)),
                         sessions,
                         new ClusterService(directory, changes, store),
                         new WatchService(waiting.line().watches()),
-                        new LeaseService(waiting.leases(), memory, store::header),
+                        new LeaseService(waiting.leases(), store::header),
                         new LockService(waiting, replicated, headers),
                         new ElectionService(waiting, headers),
                         new AuthService(new Accounts(replicated, store, level, passwords), logins, store::header))

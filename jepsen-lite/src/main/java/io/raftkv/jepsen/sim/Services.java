@@ -12,7 +12,6 @@ import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Watching;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.Simulation;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.lease.Leases;
 import io.raftkv.server.lease.Lessor;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** The watches, leases, locks and sessions of one server, from a start of the server to its end. */
 final class Services {
 
-    private static final long MAX_ANSWER_BYTES = 1 << 20;
+    private static final long MAX_EVENT_BYTES = 1 << 19;
 
     /** Fragments are so small that the events of one transaction may need several. */
     private static final Watches.Settings WATCH_SETTINGS = new Watches.Settings(Duration.ofMillis(500), 64);
@@ -84,7 +83,7 @@ final class Services {
         this.watches = new Watches(
                 environment,
                 store,
-                new AnswerMemory(MAX_ANSWER_BYTES),
+                MAX_EVENT_BYTES,
                 WATCH_SETTINGS,
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());
         var lessor = new Lessor(

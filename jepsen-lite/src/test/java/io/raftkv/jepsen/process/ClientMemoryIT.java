@@ -125,8 +125,6 @@ class ClientMemoryIT {
                     .isTrue());
             softly.assertThat(keyspaces.stream().flatMap(Keyspace::idle))
                     .as("bad clients that have not acted")
-                    // That layer serves only gRPC over HTTP/2.
-                    .filteredOn(idle -> !(MORE_FLAGS.contains("grpc-netty") && idle.contains("JSON_HTTP2")))
                     .isEmpty();
         });
     }

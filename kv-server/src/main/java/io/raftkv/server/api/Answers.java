@@ -4,13 +4,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.catalog.CatalogException;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.MemberException;
 import io.raftkv.server.mvcc.AnswerRoom;
@@ -51,13 +50,9 @@ final class Answers {
         });
     }
 
-    /** Reserves memory for the response of a call until the response was sent or the call was cancelled. */
-    static AnswerRoom roomFor(StreamObserver<?> observer, AnswerMemory memory) {
-        var room = memory.open();
-        var call = (ServerCallStreamObserver<?>) observer;
-        call.setOnCloseHandler(room::close);
-        call.setOnCancelHandler(room::close);
-        return room;
+    /** Builds a response within the memory of the current call, and sends it. */
+    static <A> void build(Function<AnswerRoom, CompletableFuture<A>> response, StreamObserver<A> observer) {
+        send(ResponseMemory.current().build(response), observer);
     }
 
     /** Ends a call before its request is read. */

@@ -13,6 +13,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.config.ServerConfig.Auth.CommonNames;
@@ -130,6 +131,7 @@ public final class Authentication implements ServerInterceptor {
         var state = store.auth();
         var caller = caller(arrived, state);
         ObservedCalls.identify(arrived.call(), caller.user());
+        ResponseMemory.current().charge().account().identify(caller.user());
         var refusal = refusal(arrived.rights(), caller);
         if (refusal != null) {
             return Answers.refuse(arrived.call(), refusal);

@@ -9,6 +9,8 @@ import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
 import io.raftkv.client.proto.v3lockpb.LockGrpc;
 import io.raftkv.raft.transport.LogLimiter;
+import io.raftkv.server.api.flow.ChargedCall;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.config.ClientLimits;
 import io.raftkv.server.mvcc.KvError;
 import java.util.Map;
@@ -26,11 +28,13 @@ final class CallLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallLimit.class);
 
-    /** The text that etcd's clients know. The request was not executed, so a client may repeat it. */
-    static final Status REFUSAL = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
+    static final Status REFUSAL = ChargedCall.TOO_MANY_REQUESTS;
+
+    /** A limit may be exceeded by this fraction for connections with few calls, so that no client can lock them out. */
+    private static final int RESERVE_FRACTION = 16;
 
     private static final String TOO_LARGE =
-            "a request is too large; store less in one key, or raise --max-request-bytes on all members";
+            "a request is too large; store less in one key, or raise --max-request-bytes, and the heap with it, on all members";
 
     /** These have a single response, but may wait for other clients indefinitely. */
     private static final Set<String> LONG_REQUESTS = Set.of(
@@ -55,8 +59,8 @@ final class CallLimit {
             "no memory for the response; read less at a time, or give this member a larger heap, such as"
                     + " RAFTKV_JAVA_OPTS=-Xmx2g",
             String.valueOf(REFUSAL.getDescription()),
-            "too many writes or logins are waiting, or a keyspace exceeds its rate; use fewer clients, faster machines,"
-                    + " or a higher --rate");
+            "too many requests or logins are waiting, or a keyspace exceeds its rate; use fewer clients, faster"
+                    + " machines, a larger heap, or a higher --rate");
 
     /** The open calls of one kind. */
     private record Kind(String name, String flag, int max, AtomicInteger open) {}
@@ -82,7 +86,10 @@ final class CallLimit {
     /** Whether a new call may begin. If so, it counts until {@link #end}. */
     boolean begin(MethodDescriptor<?, ?> method) {
         var kind = kindOf(method);
-        if (kind.open.incrementAndGet() <= kind.max || DIAGNOSES.contains(method.getFullMethodName())) {
+        int excess = kind.open.incrementAndGet() - kind.max;
+        if (excess <= 0
+                || DIAGNOSES.contains(method.getFullMethodName())
+                || (ResponseMemory.current().charge().deservesReserve() && excess <= kind.max / RESERVE_FRACTION)) {
             return true;
         }
         kind.open.decrementAndGet();

@@ -10,13 +10,16 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.GrpcServer;
 import io.raftkv.raft.http2.Http2;
-import io.raftkv.server.api.json.JsonConnection;
+import io.raftkv.server.api.flow.ChargedConnection;
+import io.raftkv.server.api.flow.RequestFrames;
+import io.raftkv.server.api.json.HttpApi;
 import io.raftkv.server.api.json.JsonMethods;
+import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.KeyspaceSettings;
 import io.raftkv.server.config.ServerConfig;
@@ -32,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The ports for clients and probes. Each client URL serves gRPC (the given services, gRPC's health service, reflection)
- * and, on the same port, HTTP/1.1 (pages, and the same services with JSON). Each metrics URL serves only HTTP/1.1. URLs with {@code https} use TLS.
+ * and, in HTTP/1.1 and HTTP/2, pages and the same services with JSON. Each metrics URL serves only pages, in HTTP/1.1.
+ * URLs with {@code https} use TLS.
  */
 public final class ClientPorts implements AutoCloseable {
 
@@ -57,8 +60,8 @@ public final class ClientPorts implements AutoCloseable {
      */
     public static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
-    /** How much a call may send before its service reads it; gRPC's default. */
-    private static final int WINDOW_BYTES = 1 << 20;
+    /** How much a call may send before the budget has room for its request; HTTP/2's default. */
+    private static final int WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 
     /**
      * How long calls in progress may take to finish when the server stops. Only calls that wait for a majority take
@@ -89,6 +92,7 @@ public final class ClientPorts implements AutoCloseable {
     private final @Nullable SecuredChannels tls;
 
     private final ConnectionLimit limit;
+    private final MemoryBudget budget;
 
     /** Null if only the first keyspace is served. */
     private final @Nullable Routes routes;
@@ -97,8 +101,10 @@ public final class ClientPorts implements AutoCloseable {
             HttpEndpoints pages,
             @Nullable SecuredChannels tls,
             ClientConnections connections,
+            MemoryBudget budget,
             Duration drainTime,
             @Nullable Routes routes) {
+        this.budget = budget;
         this.routes = routes;
         this.limit = new ConnectionLimit(connections.maxConnections());
         this.callLimit = new CallLimit(connections.limits());
@@ -136,7 +142,7 @@ public final class ClientPorts implements AutoCloseable {
     }
 
     /**
-     * Opens all ports. If one of them cannot be opened, none stays open.
+     * Opens all ports, with a budget of their own. If one of them cannot be opened, none stays open.
      *
      * @param services the services for clients; all other calls get the status {@code UNIMPLEMENTED}
      * @throws StartRefusedException if a port cannot be opened or a TLS file cannot be used, with its flag and the reason
@@ -145,31 +151,35 @@ public final class ClientPorts implements AutoCloseable {
         return open(config, services, pages, DRAIN_TIME);
     }
 
-    /** The same for all keyspaces, including their own ports. Reports the calls of the first to {@code observer}. */
+    /** The same for all keyspaces, including their own ports. Reports the calls of the first to {@code observer}, and closes {@code budget} with the ports. */
     public static ClientPorts open(
             ServerConfig config,
             List<BindableService> services,
             HttpEndpoints pages,
+            MemoryBudget budget,
             ObservedCalls observer,
             Routes routes) {
-        return open(config, services, pages, DRAIN_TIME, List.of(observer), routes);
+        return open(config, services, pages, budget, DRAIN_TIME, List.of(observer), routes);
     }
 
     /** The same, with another time for calls in progress when the ports are closed. */
     static ClientPorts open(
             ServerConfig config, List<BindableService> services, HttpEndpoints pages, Duration drainTime) {
-        return open(config, services, pages, drainTime, List.of(), null);
+        return open(config, services, pages, MemoryBudget.ofThisProcess(), drainTime, List.of(), null);
     }
 
-    private static ClientPorts open(
+    static ClientPorts open(
             ServerConfig config,
             List<BindableService> services,
             HttpEndpoints pages,
+            MemoryBudget budget,
             Duration drainTime,
             List<ObservedCalls> observers,
             @Nullable Routes routes) {
-        var tls = ClientTls.contextOf(config).map(SecuredChannels::new).orElse(null);
-        var ports = new ClientPorts(pages, tls, config.clientConnections(), drainTime, routes);
+        var tls = ClientTls.contextOf(config, ClientTls.Versions.BOTH)
+                .map(SecuredChannels::new)
+                .orElse(null);
+        var ports = new ClientPorts(pages, tls, config.clientConnections(), budget, drainTime, routes);
         ports.interceptors.addAll(observers);
         try {
             for (var url : config.client().listen()) {
@@ -181,7 +191,7 @@ public final class ClientPorts implements AutoCloseable {
                 ports.serveGrpc(port.url(), port.keyspace(), services, config);
             }
             for (var url : config.metricsUrls()) {
-                ports.serveHttp(url);
+                ports.serveHttp(url, config);
             }
         } catch (RuntimeException | Error refused) {
             ports.close();
@@ -233,10 +243,8 @@ public final class ClientPorts implements AutoCloseable {
         var json = new JsonMethods(services.stream()
                 .map(service -> ServerInterceptors.intercept(service, routed))
                 .toList());
-        Supplier<List<ChannelHandler>> jsonHandlers = connections.json() == ClientConnections.Json.SERVED
-                ? () -> JsonConnection.handlers(json, maxMessageBytes)
-                : List::of;
-        var protocols = new ProtocolSwitch(pagesOf(keyspace), limit, jsonHandlers, tlsOf(url));
+        var http = new HttpApi(
+                pagesOf(keyspace), connections.json() == ClientConnections.Json.SERVED ? json : null, maxMessageBytes);
         var settings = new ConnectionSettings(
                 maxMessageBytes,
                 WINDOW_BYTES,
@@ -244,11 +252,14 @@ public final class ClientPorts implements AutoCloseable {
                 connections.minPingInterval(),
                 connections.pingInterval(),
                 connections.pingTimeout());
+        var protocols =
+                new ProtocolSwitch(http, settings, limit, budget, url.scheme() == Url.Scheme.HTTPS ? tls : null);
         var served = Stream.concat(
                         Stream.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance())
                                 .map(service -> ServerInterceptors.intercept(service, interceptors)),
                         services.stream()
                                 .map(service -> ServerInterceptors.intercept(RequestReader.of(service), routed)))
+                .map(service -> ServerInterceptors.intercept(service, RequestFrames.INTERCEPTOR))
                 .toList();
         var server = Http2.chosen() == Http2.LEAN
                 ? new GrpcServer(
@@ -283,12 +294,12 @@ public final class ClientPorts implements AutoCloseable {
         return routes == null ? pages : routes.pages(pages, keyspace);
     }
 
-    private @Nullable SecuredChannels tlsOf(Url url) {
-        return url.scheme() == Url.Scheme.HTTPS ? tls : null;
-    }
-
-    private void serveHttp(Url url) {
-        var secured = tlsOf(url);
+    private void serveHttp(Url url, ServerConfig config) {
+        var secured = url.scheme() == Url.Scheme.HTTPS
+                ? ClientTls.contextOf(config, ClientTls.Versions.HTTP_1)
+                        .map(SecuredChannels::new)
+                        .orElse(null)
+                : null;
         var routed = pagesOf(null);
         var bound = new ServerBootstrap()
                 .group(loops.acceptors(), loops.workers())
@@ -300,6 +311,7 @@ public final class ClientPorts implements AutoCloseable {
                             secured.addTo(channel.pipeline());
                         }
                         HttpConnection.addTo(channel.pipeline(), routed);
+                        ChargedConnection.addTo(channel, budget);
                     }
                 })
                 .bind(url.resolve(METRICS_FLAG))
@@ -353,6 +365,7 @@ public final class ClientPorts implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         loops.close();
+        budget.close();
     }
 
     private void endAll() {

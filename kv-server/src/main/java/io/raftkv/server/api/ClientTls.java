@@ -37,16 +37,30 @@ final class ClientTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
 
-    /**
-     * HTTP/1.1 takes precedence, because gRPC clients offer only HTTP/2. Browsers and {@code curl} offer both, but the
-     * pages and the JSON interface are served over HTTP/1.1.
-     */
-    private static final ApplicationProtocolConfig PROTOCOLS = new ApplicationProtocolConfig(
-            Protocol.ALPN,
-            SelectorFailureBehavior.NO_ADVERTISE,
-            SelectedListenerFailureBehavior.ACCEPT,
-            ApplicationProtocolNames.HTTP_1_1,
-            ApplicationProtocolNames.HTTP_2);
+    /** What a port speaks, which decides what ALPN chooses for a client that offers both versions of HTTP. */
+    enum Versions {
+        /** A proxy sends gRPC in the version that was chosen, and that works only in HTTP/2. */
+        BOTH(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1),
+        /** A client that offers only HTTP/2 still completes the handshake, so it does not blame the certificate. */
+        HTTP_1(ApplicationProtocolNames.HTTP_1_1, ApplicationProtocolNames.HTTP_2);
+
+        private final String first;
+        private final String second;
+
+        Versions(String first, String second) {
+            this.first = first;
+            this.second = second;
+        }
+
+        private ApplicationProtocolConfig alpn() {
+            return new ApplicationProtocolConfig(
+                    Protocol.ALPN,
+                    SelectorFailureBehavior.NO_ADVERTISE,
+                    SelectedListenerFailureBehavior.ACCEPT,
+                    first,
+                    second);
+        }
+    }
 
     private ClientTls() {}
 
@@ -55,19 +69,19 @@ final class ClientTls {
      *
      * @throws StartRefusedException if a file cannot be used, with its flag
      */
-    static Optional<SslContext> contextOf(ServerConfig config) {
+    static Optional<SslContext> contextOf(ServerConfig config, Versions versions) {
         try {
             return switch (config.clientSecurity()) {
                 case ClientSecurity.Plaintext ignored -> Optional.empty();
-                case ClientSecurity.Tls tls -> Optional.of(renewed(tls));
-                case ClientSecurity.Generated generated -> Optional.of(renewed(generate(generated, config)));
+                case ClientSecurity.Tls tls -> Optional.of(renewed(tls, versions));
+                case ClientSecurity.Generated generated -> Optional.of(renewed(generate(generated, config), versions));
             };
         } catch (IllegalArgumentException unusable) {
             throw new StartRefusedException(String.valueOf(unusable.getMessage()), unusable);
         }
     }
 
-    private static SslContext renewed(ClientSecurity.Tls tls) {
+    private static SslContext renewed(ClientSecurity.Tls tls, Versions versions) {
         var others = new ArrayList<Path>();
         tls.clients().ifPresent(clients -> {
             others.add(clients.trustedCa());
@@ -77,15 +91,15 @@ final class ClientTls {
                 new PemFile("--cert-file", tls.certificate()),
                 new PemFile("--key-file", tls.privateKey()),
                 others,
-                identity -> context(identity, tls)));
+                identity -> context(identity, tls, versions)));
     }
 
-    private static SslContext context(Identity identity, ClientSecurity.Tls tls) {
+    private static SslContext context(Identity identity, ClientSecurity.Tls tls, Versions versions) {
         var context = SslContextBuilder.forServer(identity.privateKey(), identity.chain());
         tls.clients()
                 .ifPresent(clients ->
                         context.clientAuth(ClientAuth.REQUIRE).trustManager(AcceptedCertificates.of(clients)));
-        GrpcSslContexts.configure(context, SslProvider.JDK).applicationProtocolConfig(PROTOCOLS);
+        GrpcSslContexts.configure(context, SslProvider.JDK).applicationProtocolConfig(versions.alpn());
         try {
             return tls.options().applyTo(context).build();
         } catch (SSLException | IllegalArgumentException e) {

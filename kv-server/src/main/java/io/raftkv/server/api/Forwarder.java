@@ -13,7 +13,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.config.Url;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.observe.HttpAnswer;
 import io.raftkv.server.proto.ForwardingGrpc;
 import io.raftkv.server.proto.PageAnswer;
@@ -31,8 +30,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class Forwarder implements AutoCloseable {
 
     /** How much of a response may wait on this machine for a slow client, in addition to one message. */
-    private static final int WINDOW_BYTES = 256 << 10;
+    static final int WINDOW_BYTES = 128 << 10;
 
     /** gRPC alone would wait up to two minutes before it connects again. */
     private static final long RECONNECT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -51,20 +48,17 @@ public final class Forwarder implements AutoCloseable {
     private static final long FIRST_PAUSE_MILLIS = 10;
     private static final long LONGEST_PAUSE_MILLIS = 200;
 
-    /** The limits for the forwarded calls of one keyspace. */
-    record Limits(OpenCalls calls, AnswerMemory answers) {}
-
     /** A connection to a machine, and when it was last told to connect again. */
     private record Link(ManagedChannel channel, AtomicLong resetAt) {}
 
     private final Whereabouts whereabouts;
     private final PeerChannels channels;
     private final Duration patience;
-    private final Function<String, Limits> newLimits;
+    private final LocalKeyspaces local;
     private final Map<Url, Link> links = new ConcurrentHashMap<>();
 
-    /** By group. Open calls keep their entry alive. */
-    private final Cache<Long, Limits> limits =
+    /** The limits for the forwarded calls of each group. Open calls keep their entry alive. */
+    private final Cache<Long, OpenCalls> limits =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     private final LongAdder forwarded = new LongAdder();
@@ -73,19 +67,14 @@ public final class Forwarder implements AutoCloseable {
     /**
      * Connects to no machine yet.
      *
-     * @param answers creates the limit for the responses of one keyspace
      * @param patience how long a call waits for a replica that accepts it
      */
-    public Forwarder(
-            Whereabouts whereabouts,
-            PeerChannels channels,
-            LocalKeyspaces local,
-            Supplier<AnswerMemory> answers,
-            Duration patience) {
+    public Forwarder(Whereabouts whereabouts, PeerChannels channels, LocalKeyspaces local, Duration patience) {
+
         this.whereabouts = whereabouts;
         this.channels = channels;
         this.patience = patience;
-        this.newLimits = name -> new Limits(local.limitFor("the keyspace " + name), answers.get());
+        this.local = local;
     }
 
     /** Registers the meters of forwarded calls and their connections. */
@@ -102,14 +91,11 @@ public final class Forwarder implements AutoCloseable {
     @SuppressWarnings("unchecked") // it sends only encoded messages, and reads requests only as protobuf messages
     <Q, A> ServerCall.Listener<Q> forward(Keyspace keyspace, ServerCall<Q, A> call, Metadata headers) {
         forwarded.increment();
-        var its = Objects.requireNonNull(limits.get(keyspace.group(), group -> newLimits.apply(keyspace.name())));
-        return its.calls().interceptCall(call, headers, (open, same) -> {
+        var its = Objects.requireNonNull(
+                limits.get(keyspace.group(), group -> local.limitFor("the keyspace " + keyspace.name())));
+        return its.interceptCall(call, headers, (open, same) -> {
             var relay = new Relay<Q>(
-                    (ServerCall<Q, Object>) open,
-                    headers,
-                    whereabouts.clusterIdOf(keyspace),
-                    new Search(keyspace),
-                    its);
+                    (ServerCall<Q, Object>) open, headers, whereabouts.clusterIdOf(keyspace), new Search(keyspace));
             relay.start();
             return relay;
         });

@@ -12,10 +12,17 @@ import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.util.NetUtil;
+import io.raftkv.raft.http2.CallReset;
+import io.raftkv.server.api.flow.ChargedCall;
+import io.raftkv.server.api.flow.RequestGate;
+import io.raftkv.server.budget.Account;
+import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.proto.CallOrigin;
 import io.raftkv.server.proto.ForwardingGrpc;
 import io.raftkv.server.proto.PageAnswer;
 import io.raftkv.server.proto.PageRequest;
+import io.raftkv.server.proto.Signal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -23,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -57,6 +65,7 @@ public final class ForwardingService implements BindableService {
             Status.UNAVAILABLE.withDescription("this machine has no replica of the keyspace that knows a leader");
 
     private final LocalKeyspaces local;
+    private final ForwardedClients clients;
     private final List<Executor> threads;
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -65,7 +74,8 @@ public final class ForwardingService implements BindableService {
      *
      * @param newThread creates an executor that runs one task at a time, in order
      */
-    public ForwardingService(LocalKeyspaces local, Supplier<Executor> newThread) {
+    public ForwardingService(LocalKeyspaces local, MemoryBudget budget, Supplier<Executor> newThread) {
+        this.clients = new ForwardedClients(budget);
         this.local = local;
         this.threads = Stream.generate(newThread)
                 .limit(Math.max(1, Runtime.getRuntime().availableProcessors() / 2))
@@ -109,8 +119,7 @@ public final class ForwardingService implements BindableService {
             return new ServerCall.Listener<>() {};
         }
         var thread = threads.get(Math.floorMod(turn.getAndIncrement(), threads.size()));
-        return new Unwrapped<>(peer, method.getMethodDescriptor(), attributesOf(origin), thread)
-                .start(entrance, headers);
+        return new Unwrapped<>(peer, method.getMethodDescriptor(), origin, thread).start(entrance, headers, clients);
     }
 
     private static Metadata verdict(String verdict) {
@@ -135,8 +144,10 @@ public final class ForwardingService implements BindableService {
     private static final class Unwrapped<Q, A> extends ServerCall<Q, A> {
         private final ServerCall<ByteString, ByteString> peer;
         private final MethodDescriptor<Q, A> method;
+        private final CallOrigin origin;
         private final Attributes attributes;
         private final Executor thread;
+        private final AtomicLong unreadBytes = new AtomicLong();
 
         /** Used only on the thread. */
         private Listener<Q> service = new Listener<>() {};
@@ -147,19 +158,25 @@ public final class ForwardingService implements BindableService {
         Unwrapped(
                 ServerCall<ByteString, ByteString> peer,
                 MethodDescriptor<Q, A> method,
-                Attributes attributes,
+                CallOrigin origin,
                 Executor thread) {
             this.peer = peer;
             this.method = method;
-            this.attributes = attributes;
+            this.origin = origin;
+            this.attributes = attributesOf(origin);
             this.thread = thread;
         }
 
-        Listener<ByteString> start(LocalKeyspaces.Entrance entrance, Metadata headers) {
+        Listener<ByteString> start(LocalKeyspaces.Entrance entrance, Metadata headers, ForwardedClients clients) {
             if (!method.getType().clientSendsOneMessage()) {
                 sendHeaders(new Metadata()); // the other machine reads further requests only after this
             }
-            tell(() -> service = entrance.start(this, headers));
+            var address = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+                    ? NetUtil.toSocketAddressString(remote)
+                    : "";
+            var reset = CallReset.ofCurrentCall();
+            var account = clients.add(address, reset);
+            tell(() -> begin(entrance, headers, account));
             return new Listener<>() {
                 @Override
                 public void onMessage(ByteString request) {
@@ -173,19 +190,35 @@ public final class ForwardingService implements BindableService {
 
                 @Override
                 public void onReady() {
+                    account.progress(unreadBytes.getAndSet(0));
                     tell(() -> service.onReady());
                 }
 
                 @Override
                 public void onCancel() {
+                    clients.remove(address, reset);
                     tell(() -> service.onCancel());
                 }
 
                 @Override
                 public void onComplete() {
+                    account.progress(unreadBytes.getAndSet(0));
+                    clients.remove(address, reset);
                     tell(() -> service.onComplete());
                 }
             };
+        }
+
+        /** The window of the peer port lets a whole request in, so it counts as queued from the start. */
+        private void begin(LocalKeyspaces.Entrance entrance, Metadata headers, Account account) {
+            long size = Integer.toUnsignedLong(origin.getRequestBytes());
+            var source = size > 0 ? RequestGate.Source.ANNOUNCED : RequestGate.Source.UNANNOUNCED;
+            var gate = new RequestGate(account.open(), this::tell, () -> false, source);
+            service = ChargedCall.start(this, headers, entrance::start, gate, 1);
+            if (size > 0) {
+                gate.announce(size, size);
+                tell(() -> gate.receive(size)); // after the service's demand, so that it is queued only if it must wait
+            }
         }
 
         private void tell(Runnable event) {
@@ -201,12 +234,22 @@ public final class ForwardingService implements BindableService {
         @Override
         public void request(int messages) {
             peer.request(messages);
+            if (!method.getType().clientSendsOneMessage()) {
+                signal(Signal.newBuilder().setRequests(messages));
+            }
+        }
+
+        private synchronized void signal(Signal.Builder signal) {
+            if (origin.getReadsSignals() && !isClosed) {
+                peer.sendMessage(Signals.encode(signal));
+            }
         }
 
         @Override
         public synchronized void sendHeaders(Metadata headers) {
             if (!hasHeaders && !isClosed) {
                 hasHeaders = true;
+                headers.put(Signals.HEADER, "true");
                 peer.sendHeaders(headers);
             }
         }
@@ -214,7 +257,12 @@ public final class ForwardingService implements BindableService {
         @Override
         public synchronized void sendMessage(A message) {
             if (!isClosed) {
-                peer.sendMessage(EncodedMessage.bytesOf(message));
+                var encoded = EncodedMessage.bytesOf(message);
+                if (encoded.size() >= Signals.LARGE_BYTES) {
+                    signal(Signal.newBuilder().setResponseBytes(encoded.size()));
+                }
+                unreadBytes.addAndGet(encoded.size());
+                peer.sendMessage(encoded);
             }
         }
 

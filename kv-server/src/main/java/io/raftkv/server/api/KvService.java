@@ -14,37 +14,34 @@ import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeStreamResponse;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
-import io.raftkv.server.kv.AnswerMemory;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.rights.Caller;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /** etcd's KV service. */
 public final class KvService extends KVGrpc.KVImplBase {
 
     private final ReplicatedStore store;
-    private final AnswerMemory memory;
-
-    /**
-     * Serves this member's store.
-     *
-     * @param memory limits the memory of responses
-     */
-    public KvService(ReplicatedStore store, AnswerMemory memory) {
+    /** Serves this member's store. */
+    public KvService(ReplicatedStore store) {
         this.store = store.as(Caller.ANONYMOUS);
-        this.memory = memory;
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
-        Answers.send(Authentication.as(store).range(request, Answers.roomFor(observer, memory)), observer);
+        var ofCaller = Authentication.as(store);
+        Answers.build(room -> ofCaller.range(request, room), observer);
     }
 
     @Override
     public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> observer) {
         try {
             var call = (ServerCallStreamObserver<RangeStreamResponse>) observer;
-            new RangeStream(Authentication.as(store).rangeInParts(request), call, memory).start();
+            new RangeStream(Authentication.as(store).rangeInParts(request), call, ResponseMemory.current()).start();
         } catch (KvException refused) {
             observer.onError(Answers.statusOf(refused).asRuntimeException());
         }
@@ -52,22 +49,26 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-        var room = Answers.roomFor(observer, memory);
-        Answers.send(SessionService.write(Authentication.as(store), written -> written.put(request, room)), observer);
+        write((written, room) -> written.put(request, room), observer);
     }
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> observer) {
-        var room = Answers.roomFor(observer, memory);
-        Answers.send(
-                SessionService.write(Authentication.as(store), written -> written.deleteRange(request, room)),
-                observer);
+        write((written, room) -> written.deleteRange(request, room), observer);
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-        var room = Answers.roomFor(observer, memory);
-        Answers.send(SessionService.write(Authentication.as(store), written -> written.txn(request, room)), observer);
+        write((written, room) -> written.txn(request, room), observer);
+    }
+
+    private <A> void write(
+            BiFunction<ReplicatedStore, AnswerRoom, CompletableFuture<A>> write, StreamObserver<A> observer) {
+        var memory = ResponseMemory.current();
+        Answers.send(
+                SessionService.write(
+                        Authentication.as(store), written -> memory.build(room -> write.apply(written, room))),
+                observer);
     }
 
     @Override

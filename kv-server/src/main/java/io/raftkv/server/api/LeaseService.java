@@ -16,7 +16,6 @@ import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.lease.Leases;
 import io.raftkv.server.rights.Caller;
 import java.util.function.Supplier;
@@ -28,18 +27,17 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private static final int KEEP_ALIVES_AT_ONCE = 1_000;
 
     private final Leases leases;
-    private final AnswerMemory memory;
+
     private final Supplier<ResponseHeader> headers;
 
     /**
      * Serves the leases of this member's cluster.
      *
-     * @param memory limits the memory of responses
      * @param headers creates a header with this member's current revision
      */
-    public LeaseService(Leases leases, AnswerMemory memory, Supplier<ResponseHeader> headers) {
+    public LeaseService(Leases leases, Supplier<ResponseHeader> headers) {
         this.leases = leases;
-        this.memory = memory;
+
         this.headers = headers;
     }
 
@@ -55,12 +53,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
-        Answers.send(leases.timeToLive(request, Authentication.caller(), Answers.roomFor(observer, memory)), observer);
+        var caller = Authentication.caller();
+        Answers.build(room -> leases.timeToLive(request, caller, room), observer);
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
-        Answers.send(leases.all(Authentication.caller(), Answers.roomFor(observer, memory)), observer);
+        var caller = Authentication.caller();
+        Answers.build(room -> leases.all(caller, room), observer);
     }
 
     @Override

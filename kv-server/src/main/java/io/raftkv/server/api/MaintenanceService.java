@@ -23,8 +23,8 @@ import io.raftkv.client.proto.etcdserverpb.StatusRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusResponse;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.backup.EtcdDatabase;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.Handover;
 import io.raftkv.server.observe.Health;
@@ -46,7 +46,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /**
      * Serves requests about this member.
      *
-     * @param answers limits the memory of responses
      * @param registry receives the meters for backups
      */
     public MaintenanceService(
@@ -54,14 +53,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             MvccStore store,
             ReplicatedStore replicated,
             Alarms alarms,
-            AnswerMemory answers,
             MeterRegistry registry) {
         this.node = node;
         this.store = store;
         this.replicated = replicated;
         this.alarms = alarms;
-        this.snapshots =
-                new SnapshotSender(store, answers, this::database, Version.API, SnapshotSender.MAX_PAUSE, registry);
+        this.snapshots = new SnapshotSender(store, this::database, Version.API, SnapshotSender.MAX_PAUSE, registry);
     }
 
     private EtcdDatabase database(FrozenStore frozen) {
@@ -137,7 +134,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /** Sends a backup of this member's store in etcd's format, followed by its SHA-256 digest. Needs no quorum. */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
-        snapshots.send((ServerCallStreamObserver<SnapshotResponse>) observer);
+        snapshots.send((ServerCallStreamObserver<SnapshotResponse>) observer, ResponseMemory.current());
     }
 
     /** Merges the store's files. Needs no quorum. */

@@ -88,7 +88,7 @@ final class OpenCalls implements ServerInterceptor {
 
             @Override
             public void onMessage(Q message) {
-                if (message instanceof Status refusal) { // see RequestReader
+                if (message instanceof Status refusal) { // see RequestReader and ChargedCall
                     isMalformed = true;
                     open.close(refusal, new Metadata());
                 } else {

@@ -14,19 +14,21 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
-import io.raftkv.server.api.json.JsonConnection;
-import io.raftkv.server.observe.HttpConnection;
-import io.raftkv.server.observe.HttpEndpoints;
+import io.raftkv.raft.http2.ConnectionSettings;
+import io.raftkv.raft.http2.ServerStreams;
+import io.raftkv.server.api.flow.ChargedConnection;
+import io.raftkv.server.api.flow.RequestFrames;
+import io.raftkv.server.api.json.HttpApi;
+import io.raftkv.server.budget.MemoryBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves both gRPC and HTTP/1.1 on one port, with or without TLS, as etcd does. A connection that begins with the HTTP/2
- * preface is passed to gRPC, any other to {@link JsonConnection} and the pages of {@link HttpEndpoints}.
+ * Serves HTTP/2 and HTTP/1.1 on one port, with or without TLS, as etcd does. A connection that begins with the HTTP/2
+ * preface carries gRPC and the {@link HttpApi}, any other only the latter. Each gets its account in the budget.
  *
  * <p>Its handler removes itself from the pipeline after the first packet, so it causes no further cost. For grpc-netty it
  * takes the place of the TLS negotiation, an extension point in its {@code Internal...} classes.
@@ -40,26 +42,28 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
     private static final long SILENCE_SECONDS = 120;
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
-    private final HttpEndpoints endpoints;
+    private final HttpApi http;
+    private final ConnectionSettings settings;
     private final ConnectionLimit limit;
-    private final Supplier<List<ChannelHandler>> json;
+    private final MemoryBudget budget;
     private final @Nullable SecuredChannels tls;
 
     /**
      * A switch for the connections of one port.
      *
      * @param limit refuses connections if there are too many
-     * @param json supplies the handlers for calls with JSON
      * @param tls adds TLS to connections; null for connections without it
      */
     ProtocolSwitch(
-            HttpEndpoints endpoints,
+            HttpApi http,
+            ConnectionSettings settings,
             ConnectionLimit limit,
-            Supplier<List<ChannelHandler>> json,
+            MemoryBudget budget,
             @Nullable SecuredChannels tls) {
+        this.http = http;
+        this.settings = settings;
         this.limit = limit;
-        this.endpoints = endpoints;
-        this.json = json;
+        this.budget = budget;
         this.tls = tls;
     }
 
@@ -68,9 +72,17 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
         connection.pipeline().addLast(new FirstBytes() {
             @Override
             void addGrpcAfter(ChannelHandlerContext context) {
+                serve((ServerStreams) http2, context.channel());
                 context.pipeline().addAfter(context.name(), null, http2);
             }
         });
+    }
+
+    private void serve(ServerStreams streams, Channel connection) {
+        var account = ChargedConnection.addTo(connection, budget);
+        streams.observe(
+                frames -> new RequestFrames(frames, account, connection.eventLoop(), settings.maxMessageBytes()));
+        streams.serveOthers((headers, response) -> http.http2(headers, response, connection, account));
     }
 
     @Override
@@ -126,7 +138,8 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
             int length = Math.min(in.readableBytes(), HTTP_2_PREFACE.length);
             for (int i = 0; i < length; i++) {
                 if (in.getByte(in.readerIndex() + i) != HTTP_2_PREFACE[i]) {
-                    HttpConnection.addAfter(context, endpoints, json.get());
+                    var handlers = http.http1(ChargedConnection.addTo(context.channel(), budget));
+                    handlers.reversed().forEach(handler -> context.pipeline().addAfter(context.name(), null, handler));
                     context.pipeline().remove(this);
                     return;
                 }
@@ -176,6 +189,7 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
 
         @Override
         void addGrpcAfter(ChannelHandlerContext context) {
+            serve(new GrpcNettyStreams(grpcHandler, settings.connectionWindowBytes()), context.channel());
             context.pipeline().addAfter(context.name(), null, grpc.newHandler(grpcHandler));
             context.pipeline().addAfter(context.name(), null, new PingAnswers());
             context.fireUserEventTriggered(startOfNegotiation);

@@ -4,9 +4,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeStreamResponse;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.kv.AnswerMemory;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.kv.RangeParts;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the parts of a range to a client. A part is read only when the client has received most of the previous one, so
@@ -15,15 +14,11 @@ import org.jspecify.annotations.Nullable;
 final class RangeStream {
     private final RangeParts parts;
     private final ServerCallStreamObserver<RangeStreamResponse> call;
-    private final AnswerMemory memory;
-
-    /** The memory of the part that is being read or sent. */
-    private AnswerMemory.@Nullable Share share;
-
+    private final ResponseMemory memory;
     private boolean isReading;
     private boolean hasEnded;
 
-    RangeStream(RangeParts parts, ServerCallStreamObserver<RangeStreamResponse> call, AnswerMemory memory) {
+    RangeStream(RangeParts parts, ServerCallStreamObserver<RangeStreamResponse> call, ResponseMemory memory) {
         this.parts = parts;
         this.call = call;
         this.memory = memory;
@@ -38,17 +33,14 @@ final class RangeStream {
     }
 
     private void sendNext() {
-        AnswerMemory.Share room;
+
         synchronized (this) {
             if (isReading || hasEnded || !parts.hasNext() || !call.isReady()) {
                 return;
             }
             isReading = true;
-            release();
-            room = memory.open();
-            share = room;
         }
-        var unused = parts.next(room).whenComplete((part, failure) -> {
+        var unused = memory.build(parts::next).whenComplete((part, failure) -> {
             if (failure != null) {
                 call.onError(Answers.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
             } else {
@@ -73,13 +65,5 @@ final class RangeStream {
     /** Called when the client has received everything or has disconnected. */
     private synchronized void end() {
         hasEnded = true;
-        release();
-    }
-
-    private void release() {
-        if (share != null) {
-            share.close();
-            share = null;
-        }
     }
 }

@@ -9,7 +9,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.raftkv.server.kv.AnswerMemory;
+import io.raftkv.server.api.flow.ChargedCall;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.proto.CallOrigin;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a client on its way through this machine. Each side gets its next message only when the other side is
- * ready for it. Until a machine has accepted the call, the first requests are kept, so that another machine can be
+ * ready for it, and this machine's budget has room for it. Until a machine has accepted the call, the first requests are kept, so that another machine can be
  * asked.
  *
  * <p>The threads of both connections call it, so it is guarded by its own lock.
@@ -38,75 +39,74 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     /** As gRPC does, so that the service can refuse a second request of a call that may have only one. */
     private static final int FIRST_REQUESTS = 2;
 
-    /** A response may exceed the limit of its keyspace by what {@link AnswerMemory} does not count. */
-    private static final int SMALL_BYTES = 64 << 10;
-
     private static final Status NO_REPLICA = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
 
     private static final Status CONNECTION_LOST =
             Status.UNAVAILABLE.withDescription("etcdserver: request timed out, possibly due to connection lost");
 
-    private static final Status NO_MEMORY = Status.RESOURCE_EXHAUSTED.withDescription(
-            "etcdserver: the response is too large to be forwarded, or too many large responses are being sent; read"
-                    + " less at a time, with a limit. A write was executed");
-
     private final ServerCall<Q, Object> client;
     private final Metadata headers;
-    private final CallOrigin origin;
+    private final CallOrigin.Builder origin;
     private final CallOptions options;
     private final Forwarder.Search search;
-    private final Forwarder.Limits limits;
+    private final ResponseMemory memory = ResponseMemory.current();
     private final boolean hasSingleAnswer;
 
     /** The requests so far; cleared when the call is accepted. */
     private final List<ByteString> early = new ArrayList<>();
 
     private @Nullable ClientCall<ByteString, ByteString> replica;
-    private AnswerMemory.@Nullable Share room;
+
     private boolean isAccepted;
     private boolean isHalfClosed;
     private boolean hasEnded;
 
-    /** How many requests were passed on without asking the client for the next one. */
-    private int owedRequests;
+    /** Whether the other machine says when it wants requests. One of an earlier release does not. */
+    private boolean getsSignals;
+
+    /** How many more requests the client may be asked for. Negative while it has been asked for too many. */
+    private long owedRequests;
 
     private boolean owesResponse;
 
     /** Prepares a call for the keyspace with this cluster id. */
-    Relay(
-            ServerCall<Q, Object> client,
-            Metadata headers,
-            long clusterId,
-            Forwarder.Search search,
-            Forwarder.Limits limits) {
+    Relay(ServerCall<Q, Object> client, Metadata headers, long clusterId, Forwarder.Search search) {
         this.client = client;
         this.headers = headers;
         this.search = search;
-        this.limits = limits;
+
         this.hasSingleAnswer = client.getMethodDescriptor().getType().serverSendsOneMessage();
         this.origin = originOf(client, clusterId);
         long timeout = ObservedCalls.timeoutNanos(headers);
         this.options = CallOptions.DEFAULT
-                .withMaxInboundMessageSize((int) Math.min(limits.answers().maxBytes() + SMALL_BYTES, Integer.MAX_VALUE))
+                .withMaxInboundMessageSize((int) Math.min(memory.charge().maxResponseBytes(), Integer.MAX_VALUE))
                 .withDeadline(timeout < 0 ? null : Deadline.after(timeout, TimeUnit.NANOSECONDS));
     }
 
-    private static CallOrigin originOf(ServerCall<?, ?> call, long clusterId) {
+    private static CallOrigin.Builder originOf(ServerCall<?, ?> call, long clusterId) {
         var attributes = call.getAttributes();
         var origin = CallOrigin.newBuilder()
                 .setClusterId(clusterId)
+                .setReadsSignals(true)
                 .setMethod(call.getMethodDescriptor().getFullMethodName())
                 .setCertificate(CommonName.ofClient(attributes));
         if (attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote) {
             origin.setAddress(ByteString.copyFrom(remote.getAddress().getAddress()))
                     .setPort(remote.getPort());
         }
-        return origin.build();
+        return origin;
     }
 
+    /** A single request is awaited here, so that the other machine learns its size and never waits for a slow client. */
     void start() {
         client.request(FIRST_REQUESTS);
-        tryNextMachine();
+        if (!hasSingleRequest()) {
+            tryNextMachine();
+        }
+    }
+
+    private boolean hasSingleRequest() {
+        return client.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
     private void tryNextMachine() {
@@ -119,7 +119,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         }
         var passedOn = new Metadata();
         passedOn.merge(headers, PASSED_ON);
-        passedOn.put(ForwardingService.ORIGIN, origin);
+        passedOn.put(ForwardingService.ORIGIN, origin.build());
         var call = channel.newCall(ForwardingService.CALL, options);
         replica = call;
         call.start(new Responses(), passedOn);
@@ -138,7 +138,9 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         if (!isAccepted) {
             early.add(encoded);
         }
-        owedRequests++;
+        if (!getsSignals) {
+            owedRequests++;
+        }
         if (replica != null) {
             replica.sendMessage(encoded);
             askClient();
@@ -147,45 +149,63 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
 
     private void askClient() {
         if (isAccepted && owedRequests > 0 && replica != null && replica.isReady()) {
-            client.request(owedRequests);
+            int count = (int) Math.min(owedRequests, Integer.MAX_VALUE);
             owedRequests = 0;
+            client.request(count);
         }
     }
 
     @Override
-    public synchronized void onHalfClose() {
-        isHalfClosed = true;
-        if (replica != null) {
-            replica.halfClose();
+    public void onHalfClose() {
+        synchronized (this) {
+            isHalfClosed = true;
+            if (replica != null) {
+                replica.halfClose();
+            }
+            if (!hasSingleRequest()) {
+                return;
+            }
+            // The other machine refuses a call without a request, or with two.
+            origin.setRequestBytes(early.size() == 1 ? early.getFirst().size() : 0);
         }
+        tryNextMachine();
     }
 
     @Override
     public synchronized void onReady() {
-        if (owesResponse && replica != null && client.isReady()) {
+        if (owesResponse && client.isReady()) {
             owesResponse = false;
-            releaseRoom();
+            resume();
+        }
+    }
+
+    /** Stops reading responses. A window of them can still arrive, which is charged to the client. */
+    private void pause(long atMostBytes) {
+        if (!memory.setRelayed(Math.min(atMostBytes, Forwarder.WINDOW_BYTES))) {
+            endWithoutMemory();
+        }
+    }
+
+    private synchronized void resume() {
+        memory.setRelayed(0);
+        if (replica != null) {
             replica.request(1);
         }
     }
 
+    private void endWithoutMemory() {
+        end(hasSingleAnswer ? ChargedCall.NO_MEMORY : ChargedCall.NO_MEMORY_FOR_STREAM);
+    }
+
     @Override
     public void onCancel() {
-        onComplete();
+        end(Status.CANCELLED);
     }
 
     @Override
     public synchronized void onComplete() {
         hasEnded = true;
-        releaseRoom();
         cancelReplica();
-    }
-
-    private void releaseRoom() {
-        if (room != null) {
-            room.close();
-            room = null;
-        }
     }
 
     private void cancelReplica() {
@@ -211,6 +231,8 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         public void onHeaders(Metadata accepted) {
             synchronized (Relay.this) {
                 isAccepted = true;
+                getsSignals = accepted.containsKey(Signals.HEADER);
+                owedRequests = getsSignals ? -FIRST_REQUESTS : owedRequests;
                 early.clear();
                 if (!hasEnded) {
                     client.sendHeaders(new Metadata());
@@ -227,22 +249,53 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         }
 
         @Override
-        public void onMessage(ByteString response) {
+        public void onMessage(ByteString message) {
+            var signal = Signals.decode(message);
             synchronized (Relay.this) {
                 if (hasEnded) {
                     return;
                 }
-                var share = limits.answers().open();
-                room = share;
-                if (!share.take(response.size())) {
-                    // The client of a stream resumes it after UNAVAILABLE.
-                    end(hasSingleAnswer ? NO_MEMORY : CONNECTION_LOST);
-                    return;
+                if (signal == null) {
+                    pass(message);
+                } else if (signal.getResponseBytes() != 0) {
+                    expect(Integer.toUnsignedLong(signal.getResponseBytes()));
+                } else {
+                    owedRequests += signal.getRequests();
+                    askClient();
+                    resume();
                 }
-                client.sendMessage(response);
-                owesResponse = !hasSingleAnswer;
-                Relay.this.onReady();
             }
+        }
+
+        private void pass(ByteString response) {
+            client.sendMessage(response);
+            if (hasSingleAnswer) {
+                return;
+            }
+            owesResponse = !client.isReady();
+            if (owesResponse) {
+                pause(Long.MAX_VALUE);
+            } else {
+                resume();
+            }
+        }
+
+        private void expect(long bytes) {
+            if (memory.isTooLarge(bytes)) {
+                end(ChargedCall.NO_MEMORY);
+                return;
+            }
+            var room = memory.expect(bytes);
+            if (!room.isDone()) {
+                pause(hasSingleAnswer ? bytes : Long.MAX_VALUE);
+            }
+            var unused = room.thenAccept(isGranted -> {
+                if (isGranted) {
+                    resume();
+                } else {
+                    endWithoutMemory();
+                }
+            });
         }
 
         @Override
@@ -258,7 +311,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
             } else {
                 end(
                         status.getCode() == Status.Code.RESOURCE_EXHAUSTED && hasSingleAnswer
-                                ? NO_MEMORY
+                                ? ChargedCall.NO_MEMORY
                                 : CONNECTION_LOST);
             }
         }

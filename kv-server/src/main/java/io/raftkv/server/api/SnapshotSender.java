@@ -5,9 +5,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.SnapshotResponse;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.backup.EtcdDatabase;
-import io.raftkv.server.kv.AnswerMemory;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.state.FrozenStore;
@@ -38,7 +37,7 @@ final class SnapshotSender {
     private static final long COPIES_OF_A_VALUE = 3;
 
     private final MvccStore store;
-    private final AnswerMemory memory;
+
     private final Function<FrozenStore, EtcdDatabase> format;
     private final String version;
     private final Duration maxPause;
@@ -48,19 +47,17 @@ final class SnapshotSender {
     /**
      * Sends backups of this store.
      *
-     * @param memory limits how many can be sent at the same time
      * @param version the version in the responses
      * @param registry receives the meters
      */
     SnapshotSender(
             MvccStore store,
-            AnswerMemory memory,
             Function<FrozenStore, EtcdDatabase> format,
             String version,
             Duration maxPause,
             MeterRegistry registry) {
         this.store = store;
-        this.memory = memory;
+
         this.format = format;
         this.version = version;
         this.maxPause = maxPause;
@@ -72,21 +69,31 @@ final class SnapshotSender {
                 .register(registry);
     }
 
-    /** Answers a call. Returns immediately. */
-    void send(ServerCallStreamObserver<SnapshotResponse> call) {
+    /**
+     * Answers a call. Returns immediately.
+     *
+     * @param memory that of the call; it limits how many backups can be sent at the same time
+     */
+    void send(ServerCallStreamObserver<SnapshotResponse> call, ResponseMemory memory) {
         var stream = new SnapshotStream(call, version, maxPause);
-        Thread.ofPlatform().name("snapshot").daemon().start(() -> answer(call, stream));
+        var unused = memory.hold(MEMORY_BYTES).thenAccept(isGranted -> {
+            if (isGranted) {
+                Thread.ofPlatform().name("snapshot").daemon().start(() -> answer(call, stream, memory));
+            } else {
+                fail(call, new KvException(KvError.ANSWER_TOO_LARGE));
+            }
+        });
     }
 
-    private void answer(ServerCallStreamObserver<SnapshotResponse> call, SnapshotStream stream) {
-        try (var room = memory.open()) {
-            reserve(MEMORY_BYTES, room);
-            write(stream, room);
+    private void answer(ServerCallStreamObserver<SnapshotResponse> call, SnapshotStream stream, ResponseMemory memory) {
+        try {
+            write(stream, memory);
             call.onCompleted();
             sent.increment();
         } catch (SnapshotStream.ClientGoneException gone) {
             failed.increment();
             LOG.info("snapshot for a backup abandoned, the client has disconnected");
+            call.onError(Status.CANCELLED.asRuntimeException()); // returns the memory
         } catch (SnapshotStream.ClientTooSlowException slow) {
             failed.increment();
             LOG.warn("snapshot for a backup abandoned, the client reads too slowly");
@@ -94,20 +101,20 @@ final class SnapshotSender {
                     .withDescription("etcdserver: the snapshot was abandoned because its client reads too slowly")
                     .asRuntimeException());
         } catch (KvException | IOException | RuntimeException e) {
-            failed.increment();
-            call.onError(Answers.statusOf(e).asRuntimeException());
+            fail(call, e);
         }
     }
 
-    private static void reserve(long bytes, AnswerRoom room) throws KvException {
-        if (!room.take(bytes)) {
-            throw new KvException(KvError.ANSWER_TOO_LARGE);
-        }
+    private void fail(ServerCallStreamObserver<SnapshotResponse> call, Exception cause) {
+        failed.increment();
+        call.onError(Answers.statusOf(cause).asRuntimeException());
     }
 
-    private void write(SnapshotStream stream, AnswerRoom room) throws KvException, IOException {
+    private void write(SnapshotStream stream, ResponseMemory memory) throws KvException, IOException {
         try (var frozen = store.freeze()) {
-            reserve(COPIES_OF_A_VALUE * frozen.largestValueBytes(), room);
+            if (!memory.hold(COPIES_OF_A_VALUE * frozen.largestValueBytes()).join()) {
+                throw new KvException(KvError.ANSWER_TOO_LARGE);
+            }
             stream.requireClient();
             var file = format.apply(frozen).toFile();
             stream.begin(file.sizeInBytes());

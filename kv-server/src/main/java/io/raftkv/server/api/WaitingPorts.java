@@ -55,7 +55,9 @@ public final class WaitingPorts implements AutoCloseable {
         if (loops != null) {
             return;
         }
-        var tls = ClientTls.contextOf(config).map(SecuredChannels::new).orElse(null);
+        var tls = ClientTls.contextOf(config, ClientTls.Versions.HTTP_1)
+                .map(SecuredChannels::new)
+                .orElse(null);
         var threads = EventLoops.create();
         loops = threads;
         config.client().listen().forEach(url -> listen(url, ClientPorts.CLIENT_FLAG, threads, tls));

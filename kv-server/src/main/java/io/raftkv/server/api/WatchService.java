@@ -12,6 +12,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.watch.Subscriber;
 import io.raftkv.server.watch.WatchStream;
 import io.raftkv.server.watch.Watches;
@@ -56,7 +57,7 @@ public record WatchService(Watches watches) implements BindableService {
 
     private StreamObserver<WatchRequest> watch(StreamObserver<ByteString> responses, Object connection) {
         var call = (ServerCallStreamObserver<ByteString>) responses;
-        var stream = watches.open(new Client(call), Authentication.caller(), connection);
+        var stream = watches.open(new Client(call, ResponseMemory.current()), Authentication.caller(), connection);
         call.setOnReadyThreshold(READY_BELOW_BYTES);
         call.setOnReadyHandler(stream::ready);
         call.setOnCancelHandler(stream::close);
@@ -84,7 +85,11 @@ public record WatchService(Watches watches) implements BindableService {
     }
 
     /** Represents a client to the watches. */
-    private record Client(ServerCallStreamObserver<ByteString> call) implements Subscriber {
+    private record Client(ServerCallStreamObserver<ByteString> call, ResponseMemory memory) implements Subscriber {
+        @Override
+        public boolean reserve(long bytes) {
+            return memory.reserve(bytes);
+        }
 
         @Override
         public boolean isReady() {

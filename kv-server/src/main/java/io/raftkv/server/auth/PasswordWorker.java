@@ -37,7 +37,7 @@ public record PasswordWorker(Passwords passwords, Executor executor) {
                 }
             });
         } catch (RejectedExecutionException tooMany) {
-            result.completeExceptionally(new KvException(KvError.TOO_MANY_LOGINS));
+            result.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
         }
         return result;
     }

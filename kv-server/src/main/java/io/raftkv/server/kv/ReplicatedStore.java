@@ -53,6 +53,7 @@ public final class ReplicatedStore {
     private final int maxRequestBytes;
     private final Executor readers;
     private final SpaceQuota quota;
+    private final ProposalWindow window;
     private final @Nullable SessionTicket ticket;
     private final Caller caller;
 
@@ -65,7 +66,7 @@ public final class ReplicatedStore {
     /** The store of this member, without a quota. */
     public ReplicatedStore(
             RaftNode<KvResult> node, MvccStore store, RequestChecker checker, int maxRequestBytes, Executor readers) {
-        this(node, store, checker, maxRequestBytes, readers, SpaceQuota.NONE);
+        this(node, store, checker, maxRequestBytes, readers, SpaceQuota.NONE, Long.MAX_VALUE);
     }
 
     /**
@@ -75,6 +76,7 @@ public final class ReplicatedStore {
      * @param maxRequestBytes the maximum size of a request in the log
      * @param readers runs reads, so that a long read delays neither the applier nor a connection
      * @param quota limits the size of the store
+     * @param windowBytes how much of its large requests this member may have in the log before they are applied
      */
     public ReplicatedStore(
             RaftNode<KvResult> node,
@@ -82,7 +84,8 @@ public final class ReplicatedStore {
             RequestChecker checker,
             int maxRequestBytes,
             Executor readers,
-            SpaceQuota quota) {
+            SpaceQuota quota,
+            long windowBytes) {
         this(
                 node,
                 store,
@@ -90,6 +93,7 @@ public final class ReplicatedStore {
                 maxRequestBytes,
                 readers,
                 quota,
+                new ProposalWindow(windowBytes),
                 null,
                 Caller.MEMBER,
                 CompletableFuture.completedFuture(null));
@@ -102,6 +106,7 @@ public final class ReplicatedStore {
             int maxRequestBytes,
             Executor readers,
             SpaceQuota quota,
+            ProposalWindow window,
             @Nullable SessionTicket ticket,
             Caller caller,
             CompletableFuture<?> caughtUp) {
@@ -111,6 +116,7 @@ public final class ReplicatedStore {
         this.maxRequestBytes = maxRequestBytes;
         this.readers = readers;
         this.quota = quota;
+        this.window = window;
         this.ticket = ticket;
         this.caller = caller;
         this.caughtUp = caughtUp;
@@ -121,7 +127,8 @@ public final class ReplicatedStore {
      * begins with an earlier state and repeats what is in the log, and clients should not see time go backwards.
      */
     public ReplicatedStore readableAfter(CompletableFuture<?> caughtUp) {
-        return new ReplicatedStore(node, store, checker, maxRequestBytes, readers, quota, ticket, caller, caughtUp);
+        return new ReplicatedStore(
+                node, store, checker, maxRequestBytes, readers, quota, window, ticket, caller, caughtUp);
     }
 
     /**
@@ -129,7 +136,8 @@ public final class ReplicatedStore {
      * member itself, which needs none.
      */
     public ReplicatedStore as(Caller client) {
-        return new ReplicatedStore(node, store, checker, maxRequestBytes, readers, quota, ticket, client, caughtUp);
+        return new ReplicatedStore(
+                node, store, checker, maxRequestBytes, readers, quota, window, ticket, client, caughtUp);
     }
 
     /** Who makes the requests. */
@@ -142,7 +150,8 @@ public final class ReplicatedStore {
      * without executing it.
      */
     public ReplicatedStore in(SessionTicket session) {
-        return new ReplicatedStore(node, store, checker, maxRequestBytes, readers, quota, session, caller, caughtUp);
+        return new ReplicatedStore(
+                node, store, checker, maxRequestBytes, readers, quota, window, session, caller, caughtUp);
     }
 
     /**
@@ -385,7 +394,8 @@ public final class ReplicatedStore {
         if (!quota.admits(SpaceNeeded.by(request))) {
             return quota.refuse();
         }
-        return node.propose(command.asReadOnlyByteBuffer(), RequestTimes.ofProposal(node))
+        var times = RequestTimes.ofProposal(node);
+        return window.propose(command.size(), () -> node.propose(command.asReadOnlyByteBuffer(), times))
                 .thenCompose(result -> answer(result, responseType, room));
     }
 
@@ -393,7 +403,7 @@ public final class ReplicatedStore {
             KvResult result, Class<T> responseType, AnswerRoom room) {
         try {
             T answer = result.answer(responseType);
-            if (!room.take(answer.getSerializedSize())) {
+            if (!room.takeAfterWrite(answer.getSerializedSize())) {
                 throw new KvException(KvError.DONE_BUT_ANSWER_TOO_LARGE);
             }
             return CompletableFuture.completedFuture(answer);

@@ -64,7 +64,7 @@ public enum KvError {
     AUTH_NOT_ENABLED("FAILED_PRECONDITION", "etcdserver: authentication is not enabled"),
     AUTHENTICATION_FAILED("INVALID_ARGUMENT", "etcdserver: authentication failed, invalid user ID or password"),
     PASSWORD_TOO_LONG("INVALID_ARGUMENT", "etcdserver: the password is longer than 72 bytes"),
-    TOO_MANY_LOGINS("RESOURCE_EXHAUSTED", "etcdserver: too many requests"),
+    TOO_MANY_REQUESTS("RESOURCE_EXHAUSTED", "etcdserver: too many requests"),
     CANNOT_SIGN_TOKENS(
             "FAILED_PRECONDITION",
             "etcdserver: this member has only a public key for tokens; get a token from the program that has the private"

@@ -1,5 +1,5 @@
 /**
  * Monitoring of a running server: meters, and the pages {@code /health}, {@code /livez}, {@code /readyz}, {@code
- * /version} and {@code /metrics} over plain HTTP/1.1, as in etcd.
+ * /version} and {@code /metrics} over plain HTTP, as in etcd.
  */
 package io.raftkv.server.observe;

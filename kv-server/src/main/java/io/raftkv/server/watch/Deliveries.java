@@ -3,8 +3,6 @@ package io.raftkv.server.watch;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
-import io.raftkv.raft.node.LoopBody;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.mvcc.History;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.PastEvent;
@@ -41,12 +39,9 @@ final class Deliveries {
      */
     private static final int HISTORIES_PER_TURN = 16;
 
-    /** If there was no memory for a response, it is tried again after this time. */
-    private static final long RETRY_NANOS = 100_000_000;
-
     private final MvccStore store;
     private final OpenWatches open;
-    private final AnswerMemory memory;
+    private final long maxEventBytes;
     private final int maxFragmentBytes;
     private final LongFunction<ResponseHeader> headers;
 
@@ -58,31 +53,27 @@ final class Deliveries {
     /** Watches that need older events and whose clients accept them. The first one is served next. */
     private final Set<Watch> behind = new LinkedHashSet<>();
 
-    /** Streams whose next response did not fit into the memory. */
-    private final Set<WatchStream> withoutMemory = new LinkedHashSet<>();
-
     /** Streams whose clients have requested a progress report. */
     private final Set<WatchStream> askForProgress = new LinkedHashSet<>();
 
     private long served;
-    private long retryAt = LoopBody.WHEN_WOKEN;
 
     /**
      * Sends events from now on.
      *
      * @param open cancels watches that cannot be served
-     * @param memory limits the memory of responses that slow clients have not read yet
+     * @param maxEventBytes a watch is cancelled if the events of one revision are larger
      * @param maxFragmentBytes the size of a fragment, for clients that accept fragments
      */
     Deliveries(
             MvccStore store,
             OpenWatches open,
-            AnswerMemory memory,
+            long maxEventBytes,
             int maxFragmentBytes,
             LongFunction<ResponseHeader> headers) {
         this.store = store;
         this.open = open;
-        this.memory = memory;
+        this.maxEventBytes = maxEventBytes;
         this.maxFragmentBytes = maxFragmentBytes;
         this.headers = headers;
         this.served = store.state().revision();
@@ -93,20 +84,11 @@ final class Deliveries {
         return countUpToDate.get();
     }
 
-    /** Starts a turn of the loop: skips events that no watch needs, and tries again where memory was missing. */
-    void begin(long now) {
+    /** Starts a turn of the loop: skips events that no watch needs. */
+    void begin() {
         if (upToDate.isEmpty()) {
             served = store.state().revision();
         }
-        if (now >= retryAt) {
-            List.copyOf(withoutMemory).forEach(this::unblock);
-        }
-    }
-
-    /** Ends a turn of the loop. Returns when the next one must begin, in nanoseconds. */
-    long end(long now) {
-        retryAt = withoutMemory.isEmpty() ? LoopBody.WHEN_WOKEN : now + RETRY_NANOS;
-        return retryAt;
     }
 
     // The position of a watch.
@@ -134,8 +116,7 @@ final class Deliveries {
     }
 
     void remove(WatchStream stream) {
-        stream.release();
-        withoutMemory.remove(stream);
+
         askForProgress.remove(stream);
     }
 
@@ -143,8 +124,7 @@ final class Deliveries {
      * Resumes the blocked watches of a stream, because its client accepts events again or there may be memory for them.
      */
     void unblock(WatchStream stream) {
-        stream.release();
-        withoutMemory.remove(stream);
+
         behind.addAll(stream.blocked());
         stream.blocked().clear();
     }
@@ -247,7 +227,7 @@ final class Deliveries {
                     from -> Portion.firstOf(
                             events.subList(from, events.size()),
                             watch.selection().previous(),
-                            memory.maxBytes() / 2,
+                            maxEventBytes,
                             headers));
             if (!portion.isComplete()) {
                 open.cancel(watch, WatchResponse.newBuilder().setCancelReason(KvError.ANSWER_TOO_LARGE.text()));
@@ -268,12 +248,8 @@ final class Deliveries {
     /** Sends events. Returns false if the client does not accept them now or there is no memory. */
     private boolean send(Watch watch, Portion portion) {
         var stream = watch.stream();
-        if (!stream.subscriber().isReady()) {
-            return false;
-        }
-        var share = memory.open();
-        if (!share.take(portion.encoded().size())) {
-            withoutMemory.add(stream);
+        if (!stream.subscriber().isReady()
+                || !stream.subscriber().reserve(portion.encoded().size())) {
             return false;
         }
         var parts = watch.wantsFragments() ? portion.fragments(maxFragmentBytes) : List.of(portion.encoded());
@@ -282,7 +258,7 @@ final class Deliveries {
             var part = i < parts.size() - 1 ? head.concat(FRAGMENT) : head;
             stream.subscriber().send(part.concat(parts.get(i)));
         }
-        stream.keepUntilRead(share);
+
         watch.disturb();
         return true;
     }

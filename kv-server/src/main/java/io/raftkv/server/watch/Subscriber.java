@@ -11,6 +11,14 @@ public interface Subscriber {
      */
     boolean isReady();
 
+    /**
+     * Whether there is memory for a response with so many bytes of events. If this returns false, call {@link
+     * WatchStream#ready()} as soon as there is.
+     */
+    default boolean reserve(long bytes) {
+        return true;
+    }
+
     /** Sends an encoded {@code WatchResponse}. Does nothing if the client has disconnected. */
     void send(ByteString response);
 

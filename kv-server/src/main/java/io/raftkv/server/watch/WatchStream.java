@@ -2,13 +2,11 @@ package io.raftkv.server.watch;
 
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.rights.Caller;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client's connection to {@link Watches}, which carries any number of watches. The public methods are thread-safe.
@@ -25,9 +23,6 @@ public final class WatchStream implements AutoCloseable {
 
     /** Watches with events that the client does not accept yet. */
     private final Set<Watch> blocked = new LinkedHashSet<>();
-
-    /** The memory of a response that the client has not read yet. */
-    private AnswerMemory.@Nullable Share unread;
 
     private long lastId = -1;
 
@@ -95,23 +90,5 @@ public final class WatchStream implements AutoCloseable {
     /** Whether {@link Watch#isServedExactlyUpTo} is true for all watches of this stream. */
     boolean isServedExactlyUpTo(long revision) {
         return byId.values().stream().allMatch(watch -> watch.isServedExactlyUpTo(revision));
-    }
-
-    /** Keeps the memory of the last response reserved until the client has read it. It has read all earlier ones. */
-    void keepUntilRead(AnswerMemory.Share share) {
-        release();
-        if (subscriber.isReady()) {
-            share.close();
-        } else {
-            unread = share;
-        }
-    }
-
-    /** Releases the memory of the response that the client has read. */
-    void release() {
-        if (unread != null) {
-            unread.close();
-            unread = null;
-        }
     }
 }

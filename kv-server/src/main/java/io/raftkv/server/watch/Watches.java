@@ -7,7 +7,6 @@ import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
@@ -68,19 +67,19 @@ public final class Watches implements AutoCloseable {
     /**
      * Starts the loop.
      *
-     * @param memory limits the memory of responses that slow clients have not read yet
+     * @param maxEventBytes a watch is cancelled if the events of one revision are larger
      * @param headers creates a response header for a revision
      */
     public Watches(
             Environment environment,
             MvccStore store,
-            AnswerMemory memory,
+            long maxEventBytes,
             Settings settings,
             LongFunction<ResponseHeader> headers) {
         this.store = store;
         this.progressInterval = settings.progressInterval();
         this.open = new OpenWatches(store, settings.limits(), environment::nanoTime, headers, this::removed);
-        this.deliveries = new Deliveries(store, open, memory, settings.maxFragmentBytes(), headers);
+        this.deliveries = new Deliveries(store, open, maxEventBytes, settings.maxFragmentBytes(), headers);
         this.progressAt = environment.nanoTime() + progressInterval.toNanos();
         this.loop = environment.newLoop("watches", this::run);
         store.onChange(this::wakeForNews);
@@ -138,7 +137,7 @@ public final class Watches implements AutoCloseable {
 
     private long run(long now) {
         try {
-            deliveries.begin(now);
+            deliveries.begin();
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 task.run();
             }
@@ -150,8 +149,7 @@ public final class Watches implements AutoCloseable {
                 progressAt = now + progressInterval.toNanos();
                 deliveries.reportProgress();
             }
-            long next = Math.min(progressAt, deliveries.end(now));
-            return hasMore ? now : next;
+            return hasMore ? now : progressAt;
         } catch (RuntimeException | Error e) { // the store does not depend on watches, so this member can go on
             LOG.error(
                     "watches failed; ending all watches of this member, clients can create them again cause={}",

@@ -280,6 +280,10 @@ class ClientPortsTest {
     }
 
     static ServerConfig config(int clientPort) {
+        return config(clientPort, MAX_REQUEST_BYTES);
+    }
+
+    static ServerConfig config(int clientPort, int maxRequestBytes) {
         var client = List.of(new Url("localhost", clientPort));
         var peer = List.of(new Url("localhost", 2380));
         return new ServerConfig(
@@ -291,7 +295,7 @@ class ClientPortsTest {
                 new ServerConfig.InitialCluster(
                         List.of(new InitialMember("n1", peer.getFirst())), "token", ServerConfig.Start.NEW),
                 new ServerConfig.Timers(Duration.ofMillis(100), Duration.ofSeconds(1)),
-                new ServerConfig.Limits(128, MAX_REQUEST_BYTES, 1),
+                new ServerConfig.Limits(128, maxRequestBytes, 1),
                 ServerConfig.LogKeeping.DEFAULTS,
                 List.of(new Url("localhost", 0)),
                 LogLevel.INFO,

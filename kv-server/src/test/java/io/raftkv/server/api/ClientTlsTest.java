@@ -21,6 +21,7 @@ import io.raftkv.client.TlsConfig;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
@@ -55,6 +56,8 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which clients are accepted on {@code https://} client URLs. */
 class ClientTlsTest {
@@ -76,6 +79,37 @@ class ClientTlsTest {
             assertThat(put(ports, null)).isNotNull();
             assertThat(page(ports.clientPorts().getFirst())).isEqualTo("hello");
             assertThat(page(ports.metricsPorts().getFirst())).isEqualTo("hello");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lean", "grpc-netty"})
+    void clientThatOffersBothVersionsGetsHttp2WithGrpcJsonAndPages(String http2) throws Exception {
+        System.setProperty(Http2.PROPERTY, http2);
+        try (var ports = open(tls(Optional.empty()));
+                var client = httpClient()) {
+            var server = URI.create("https://localhost:" + ports.clientPorts().getFirst());
+            var put = HttpRequest.newBuilder(server.resolve("/v3/kv/put"));
+            var large = "{\"value\":\"" + "AAAA".repeat(300_000) + "\"}";
+            var grpc = HttpRequest.newBuilder(server.resolve("/etcdserverpb.KV/Put"))
+                    .header("content-type", "application/grpc")
+                    .header("te", "trailers");
+            var expected = Map.of(
+                    HttpRequest.newBuilder(server.resolve("/hello")).build(), "200 hello",
+                    HttpRequest.newBuilder(server.resolve("/hello")).HEAD().build(), "200 ",
+                    put.POST(HttpRequest.BodyPublishers.ofString(large)).build(), "200 {}",
+                    HttpRequest.newBuilder(server.resolve("/v3/kv/put")).build(), "501 {",
+                    grpc.POST(HttpRequest.BodyPublishers.ofByteArray(new byte[5]))
+                                    .build(),
+                            "200 \0\0\0\0\0");
+
+            for (var each : expected.entrySet()) {
+                var response = client.send(each.getKey(), HttpResponse.BodyHandlers.ofString());
+                assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
+                assertThat(response.statusCode() + " " + response.body()).startsWith(each.getValue());
+            }
+        } finally {
+            System.clearProperty(Http2.PROPERTY);
         }
     }
 
@@ -286,6 +320,15 @@ class ClientTlsTest {
     }
 
     private String page(int port) throws Exception {
+        try (var client = httpClient()) {
+            var request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + "/hello"))
+                    .build();
+            return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        }
+    }
+
+    /** Offers both versions of HTTP, like curl and HAProxy. */
+    private static HttpClient httpClient() throws Exception {
         var trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         trusted.setCertificateEntry("server", SERVER.chain().getFirst());
@@ -293,11 +336,7 @@ class ClientTlsTest {
         trustManagers.init(trusted);
         var tls = SSLContext.getInstance("TLS");
         tls.init(null, trustManagers.getTrustManagers(), null);
-        try (var client = HttpClient.newBuilder().sslContext(tls).build()) {
-            var request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + "/hello"))
-                    .build();
-            return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
-        }
+        return HttpClient.newBuilder().sslContext(tls).build();
     }
 
     private static Identity certificate(String subject, String host) {

@@ -82,7 +82,7 @@ class ErrorVerdictsTest {
                         switch (error) {
                             case DONE_BUT_ANSWER_TOO_LARGE -> Verdict.UNKNOWN;
                             case SESSION_EXPIRED -> Verdict.UNKNOWN; // a lock that was requested and lost
-                            case TOO_MANY_LOGINS, NOT_CAPABLE -> Verdict.NOT_DONE;
+                            case TOO_MANY_REQUESTS, NOT_CAPABLE -> Verdict.NOT_DONE;
                             default -> Verdict.REFUSED;
                         });
     }

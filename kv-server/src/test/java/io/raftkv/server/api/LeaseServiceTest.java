@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveResponse;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.lock.SimulatedLocks;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -14,10 +13,8 @@ class LeaseServiceTest {
 
     private final SimulatedLocks cluster = new SimulatedLocks();
     private final AtomicLong revision = new AtomicLong(3);
-    private final LeaseService service = new LeaseService(
-            cluster.waiting().leases(),
-            new AnswerMemory(1 << 20),
-            () -> new ResponseHeaders(1, 1, () -> 1).at(revision.get()));
+    private final LeaseService service =
+            new LeaseService(cluster.waiting().leases(), () -> new ResponseHeaders(1, 1, () -> 1).at(revision.get()));
 
     @Test
     void renewalNamesNoRevisionThatTheLeaseMayNotHaveReached() {

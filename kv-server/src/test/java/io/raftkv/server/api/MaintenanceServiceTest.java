@@ -11,7 +11,6 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.state.KvResult;
@@ -55,7 +54,7 @@ class MaintenanceServiceTest {
 
     private static List<String> errors(RaftNode<KvResult> node, MvccStore store) {
         var call = new TestCall<StatusResponse>();
-        new MaintenanceService(node, store, requests(node, store), null, new AnswerMemory(0), new SimpleMeterRegistry())
+        new MaintenanceService(node, store, requests(node, store), null, new SimpleMeterRegistry())
                 .status(StatusRequest.getDefaultInstance(), call);
         return call.responses().getFirst().getErrorsList();
     }

@@ -10,20 +10,17 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest.SortOrder;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeStreamResponse;
 import io.raftkv.server.SimulatedMember;
-import io.raftkv.server.kv.AnswerMemory;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams a range that is larger than the entire memory for responses. */
+/** Streams a range of several parts. {@link ChargedCallsTest} checks their memory. */
 class RangeStreamTest {
     private static final int KEYS = 2_000;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[3_500]);
-    private static final long MEMORY_BYTES = 2 << 20;
 
     private final SimulatedMember member = new SimulatedMember();
-    private final AnswerMemory memory = new AnswerMemory(MEMORY_BYTES);
-    private final KvService service = new KvService(member.replicated(), memory);
+    private final KvService service = new KvService(member.replicated());
     private final TestCall<RangeStreamResponse> call = new TestCall<>();
 
     @BeforeEach
@@ -67,15 +64,13 @@ class RangeStreamTest {
         assertThat(merged.getCount()).isEqualTo(KEYS);
         assertThat(merged.getMore()).isFalse();
         assertThat(merged.getHeader()).isEqualTo(new ResponseHeaders(0xc1, 0xa1, () -> 7).at(KEYS + 1));
-        assertThat(memory.takenBytes()).isZero();
     }
 
     @Test
-    void slowClientUsesTheMemoryOfOnePart() {
+    void slowClientGetsOnePartAtATime() {
         call.readSlowly();
         begin(everything());
         assertThat(call.responses()).hasSize(1);
-        assertThat(memory.takenBytes()).isBetween(1L << 19, MEMORY_BYTES / 3 * 2);
 
         while (call.end() == null) {
             int before = call.responses().size();
@@ -84,11 +79,10 @@ class RangeStreamTest {
             assertThat(call.responses()).hasSize(before + 1);
         }
         assertThat(call.end()).isEqualTo(Status.OK);
-        assertThat(memory.takenBytes()).isZero();
     }
 
     @Test
-    void cancelledCallReleasesItsMemory() {
+    void cancelledCallGetsNoFurtherPart() {
         call.readSlowly();
         begin(everything());
         call.cancel();
@@ -96,7 +90,6 @@ class RangeStreamTest {
         settle();
 
         assertThat(call.responses()).hasSize(1);
-        assertThat(memory.takenBytes()).isZero();
     }
 
     @Test

@@ -7,12 +7,14 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.SnapshotResponse;
+import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.bbolt.BoltReader;
-import io.raftkv.server.kv.AnswerMemory;
+import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.memory.MemoryStore;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +41,8 @@ class SnapshotSenderTest {
     Path directory;
 
     private final MvccStore store = new MvccStore(new MemoryStore());
-    private final AnswerMemory memory = new AnswerMemory(30 << 20);
+    private final EmbeddedChannel time = new EmbeddedChannel();
+    private final MemoryBudget budget = new MemoryBudget(30 << 20, time.eventLoop());
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final TestCall<SnapshotResponse> call = new TestCall<>();
 
@@ -55,9 +59,13 @@ class SnapshotSenderTest {
     }
 
     private void send(Duration maxPause) {
-        new SnapshotSender(
-                        store, memory, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "3.7.0", maxPause, registry)
-                .send(call);
+        new SnapshotSender(store, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "3.7.0", maxPause, registry)
+                .send(call, memory());
+    }
+
+    private ResponseMemory memory() {
+        return new ResponseMemory(
+                budget.open("client", Duration.ofDays(1), () -> {}).open(), 1, () -> {});
     }
 
     @Test
@@ -94,7 +102,6 @@ class SnapshotSenderTest {
                 .startsWith(2L)
                 .endsWith((long) KEYS + 1)
                 .isSorted();
-        await().until(() -> memory.takenBytes() == 0);
         assertBackups(1, 0);
     }
 
@@ -124,7 +131,6 @@ class SnapshotSenderTest {
 
         await().until(() -> call.end() != null);
         assertThat(call.end().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-        await().until(() -> memory.takenBytes() == 0);
     }
 
     @Test
@@ -133,26 +139,27 @@ class SnapshotSenderTest {
         call.readSlowly();
         send(Duration.ofMinutes(10));
         await().until(() -> call.responses().size() == 1);
-        assertThat(memory.takenBytes()).isPositive();
+        assertThat(budget.usedBytes()).isPositive();
 
         call.cancel();
-        await().until(() -> memory.takenBytes() == 0);
+        await().until(() -> call.end() != null);
         assertThat(call.responses()).hasSize(1);
         assertBackups(0, 1);
     }
 
     @Test
-    void tooManySnapshotsAtTheSameTimeAreRefused() throws KvException {
+    void snapshotWithoutMemoryWaitsAndIsThenRefused() throws KvException {
         write(KEYS);
         call.readSlowly();
         send(Duration.ofMinutes(10));
         await().until(() -> call.responses().size() == 1);
 
         var second = new TestCall<SnapshotResponse>();
-        new SnapshotSender(
-                        store, memory, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "", Duration.ZERO, registry)
-                .send(second);
-        await().until(() -> second.end() != null);
+        new SnapshotSender(store, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "", Duration.ZERO, registry)
+                .send(second, memory());
+        assertThat(second.end()).isNull();
+        time.advanceTimeBy(1, TimeUnit.MINUTES);
+        time.runPendingTasks();
         assertThat(second.end().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         call.cancel();
     }

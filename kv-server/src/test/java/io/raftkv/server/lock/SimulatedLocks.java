@@ -1,5 +1,7 @@
 package io.raftkv.server.lock;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
@@ -7,7 +9,6 @@ import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.server.SimulatedMember;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.lease.Leases;
 import io.raftkv.server.lease.Lessor;
 import io.raftkv.server.members.CommonLevel;
@@ -35,7 +36,7 @@ public final class SimulatedLocks {
         var watches = new Watches(
                 member.environment(),
                 member.store(),
-                new AnswerMemory(1 << 20),
+                1 << 19,
                 new Watches.Settings(
                         Duration.ofMinutes(10), 1 << 20, new Watches.Limits(MAX_WATCHES, MAX_WATCHES, 1 << 20)),
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());

@@ -14,7 +14,6 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.server.ManualEnvironment;
-import io.raftkv.server.kv.AnswerMemory;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.rights.Caller;
@@ -43,7 +42,7 @@ final class WatchedStore {
 
     private final MemoryStore contents;
     private final MvccStore store;
-    private final AnswerMemory memory;
+    private final long memoryBytes;
     private final Watches watches;
     private final ManualEnvironment environment = new ManualEnvironment();
     private long applied;
@@ -60,11 +59,11 @@ final class WatchedStore {
         this.contents = contents;
         this.store = new MvccStore(contents);
         this.applied = store.state().appliedIndex();
-        this.memory = new AnswerMemory(memoryBytes);
+        this.memoryBytes = memoryBytes;
         this.watches = new Watches(
                 environment,
                 store,
-                memory,
+                memoryBytes / 2,
                 new Watches.Settings(
                         PROGRESS_INTERVAL,
                         MAX_FRAGMENT_BYTES,
@@ -74,15 +73,11 @@ final class WatchedStore {
 
     /** The same store after a restart. It has no clients, and only the history that it has stored. */
     WatchedStore restarted() {
-        return new WatchedStore(memory.maxBytes(), contents);
+        return new WatchedStore(memoryBytes, contents);
     }
 
     MvccStore store() {
         return store;
-    }
-
-    AnswerMemory memory() {
-        return memory;
     }
 
     long revision() {
@@ -149,6 +144,7 @@ final class WatchedStore {
         private final WatchStream stream;
         private final List<WatchResponse> responses = new ArrayList<>();
         private boolean isReady = true;
+        private boolean hasMemory = true;
         private int takesOnly = Integer.MAX_VALUE;
         private int requestsDone;
         private boolean hasEnded;
@@ -200,7 +196,18 @@ final class WatchedStore {
             isReady = more > 0;
         }
 
+        /** Finds no memory for events until it {@linkplain #readOn() continues to read}. */
+        void lackMemory() {
+            hasMemory = false;
+        }
+
+        @Override
+        public boolean reserve(long bytes) {
+            return hasMemory;
+        }
+
         void readOn() {
+            hasMemory = true;
             takesOnly = Integer.MAX_VALUE;
             isReady = true;
             stream.ready();

@@ -144,7 +144,6 @@ class WatchesTest {
                 .map(event -> event.getKv().getModRevision())
                 .toList();
         assertThat(ofEach).hasSize(2 * 5_000 - 1);
-        assertThat(store.memory().takenBytes()).isZero();
     }
 
     @Test
@@ -296,41 +295,20 @@ class WatchesTest {
     @Test
     void responseWaitsForMemoryAndOneThatNeverFitsEndsTheWatch() {
         var small = new WatchedStore(100_000);
-        var slow = small.connect();
         var reader = small.connect();
-        slow.watch("a", PLAIN);
         reader.watch("b", PLAIN);
         reader.received();
-        slow.readOnly(1);
-        small.put("a", "x".repeat(45_000));
-        small.serve();
-        var holder = small.memory().open();
-        assertThat(holder.take(40_000)).isTrue();
+        reader.lackMemory();
         small.put("b", "y".repeat(45_000));
         small.serve();
         assertThat(reader.received()).isEmpty();
 
-        holder.close();
-        small.letPass(java.time.Duration.ofSeconds(1));
+        reader.readOn();
         assertThat(reader.events()).hasSize(1);
 
         small.put("b", "z".repeat(60_000));
         small.serve();
         assertThat(reader.received()).singleElement().matches(WatchResponse::getCanceled);
-    }
-
-    @Test
-    void memoryIsReleasedEvenIfTheNextResponseIsSentBeforeTheNewsThatTheLastOneWasRead() {
-        String large = "x".repeat(100_000);
-        client.watch("a", PLAIN);
-        for (int i = 0; i < 2; i++) {
-            client.readOnly(1);
-            store.put("a", large);
-            store.serve();
-        }
-        client.readOn();
-        assertThat(client.events()).hasSize(2);
-        assertThat(store.memory().takenBytes()).isZero();
     }
 
     @Test
@@ -344,7 +322,7 @@ class WatchesTest {
             guest.leave();
             assertThat(guest.hasEnded()).isTrue();
         }
-        assertThat(store.memory().takenBytes()).isZero();
+
         assertThat(List.of(store.revision())).containsExactly(101L);
     }
 

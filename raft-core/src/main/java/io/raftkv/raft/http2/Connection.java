@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ abstract class Connection extends ByteToMessageDecoder {
 
     private final ConnectionSettings settings;
     private final DefaultHttp2HeadersDecoder headers = new DefaultHttp2HeadersDecoder(true, true, MAX_HEADER_BYTES);
-    private final Http2FrameListener incoming = new IncomingFrames(this);
+    private Http2FrameListener incoming = new IncomingFrames(this);
     private final IntObjectHashMap<Stream> streams = new IntObjectHashMap<>();
 
     /** Streams that have something to write, and those among them that wait for the connection's window. */
@@ -105,9 +106,7 @@ abstract class Connection extends ByteToMessageDecoder {
     /** Sends this side's settings, to which it adds the common ones. */
     final void introduce(Http2Settings own) {
         frames().settings(own.initialWindowSize(settings.windowBytes()).maxHeaderListSize(MAX_HEADER_BYTES));
-        if (settings.windowBytes() > DEFAULT_WINDOW_SIZE) {
-            frames().windowUpdate(0, settings.windowBytes() - DEFAULT_WINDOW_SIZE);
-        }
+        frames().windowUpdate(0, settings.connectionWindowBytes() - DEFAULT_WINDOW_SIZE);
         requireNonNull(attached).keepAlive().start();
     }
 
@@ -167,6 +166,10 @@ abstract class Connection extends ByteToMessageDecoder {
     }
 
     // Reading.
+
+    final void decorateIncoming(UnaryOperator<Http2FrameListener> decorator) {
+        incoming = decorator.apply(incoming);
+    }
 
     @Override
     protected final void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {

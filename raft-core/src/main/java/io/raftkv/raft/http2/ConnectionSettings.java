@@ -22,13 +22,19 @@ public record ConnectionSettings(
         Duration pingInterval,
         Duration pingTimeout) {
 
-    /** Makes a server of grpc-netty behave like a {@link GrpcServer} with these settings. It keeps its own window. */
+    /** How much all streams of a connection may have on the way together. It is refilled whether or not they are read. */
+    public int connectionWindowBytes() {
+        return Math.max(windowBytes, 1 << 20);
+    }
+
+    /** Makes a server of grpc-netty behave like a {@link GrpcServer} with these settings. */
     public NettyServerBuilder applyTo(NettyServerBuilder server) {
         if (pingInterval.isPositive()) {
             server.keepAliveTime(pingInterval.toNanos(), TimeUnit.NANOSECONDS)
                     .keepAliveTimeout(pingTimeout.toNanos(), TimeUnit.NANOSECONDS);
         }
         return server.directExecutor()
+                .flowControlWindow(windowBytes)
                 .maxInboundMessageSize(maxMessageBytes)
                 .maxConcurrentCallsPerConnection(maxStreams)
                 .permitKeepAliveTime(minPingInterval.toNanos(), TimeUnit.NANOSECONDS)

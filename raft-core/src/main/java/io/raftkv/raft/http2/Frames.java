@@ -27,6 +27,7 @@ final class Frames {
     private final ChannelHandlerContext context;
     private @Nullable ByteBuf buffer;
     private boolean owesTableSize;
+    private int highestReset;
 
     Frames(ChannelHandlerContext context) {
         this.context = context;
@@ -75,7 +76,16 @@ final class Frames {
         begin(Integer.BYTES, Http2FrameTypes.WINDOW_UPDATE, 0, stream).writeInt(bytes);
     }
 
+    /**
+     * Whether this side may have reset a stream. Frames that have crossed a reset must be ignored, and those of other
+     * closed streams may be (RFC 9113, 5.1), so one number is enough to remember.
+     */
+    boolean mayHaveReset(int stream) {
+        return stream <= highestReset;
+    }
+
     void reset(int stream, Http2Error error) {
+        highestReset = Math.max(highestReset, stream);
         begin(Integer.BYTES, Http2FrameTypes.RST_STREAM, 0, stream).writeInt((int) error.code());
     }
 

@@ -47,7 +47,7 @@ public final class GrpcServer extends Server {
      * @param others handles the methods that {@code services} lack; null to answer {@code UNIMPLEMENTED}
      * @param tracers only {@code filterContext} and {@code streamClosed} of its tracers are called
      * @param pipeline sets up an accepted connection. The handler must be added once the connection is to speak HTTP/2,
-     *     behind TLS if that is used
+     *     behind TLS if that is used. It is also the connection's {@link ServerStreams}
      */
     public GrpcServer(
             ServerBootstrap sockets,

@@ -69,6 +69,18 @@ final class HeaderBlocks {
         return block.toByteArray();
     }
 
+    /** Encodes headers in their order. */
+    static byte[] of(Http2Headers headers) {
+        var block = new ByteArrayOutputStream();
+        for (var header : headers) {
+            write(
+                    AsciiString.of(header.getKey()).toByteArray(),
+                    AsciiString.of(header.getValue()).toByteArray(),
+                    block);
+        }
+        return block.toByteArray();
+    }
+
     /**
      * All headers except the pseudo-headers.
      *

@@ -31,15 +31,15 @@ final class IncomingFrames extends Http2FrameAdapter {
     public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean isLast)
             throws Http2Exception {
         uncreditedBytes += data.readableBytes() + padding;
-        if (uncreditedBytes >= connection.settings().windowBytes() / 2) {
+        if (uncreditedBytes >= connection.settings().connectionWindowBytes() / 2) {
             connection.answers().windowUpdate(0, uncreditedBytes);
             uncreditedBytes = 0;
         }
         var stream = find(id);
-        if (stream == null) {
-            connection.answers().reset(id, Http2Error.STREAM_CLOSED);
-        } else {
+        if (stream != null) {
             stream.receive(data, padding, isLast);
+        } else if (!connection.frames().mayHaveReset(id)) {
+            connection.answers().reset(id, Http2Error.STREAM_CLOSED);
         }
         return 0;
     }

@@ -80,6 +80,12 @@ final class Messages {
         return compressed == 0 ? message : decompress(message, maxBytes);
     }
 
+    /** How much is missing of the message for which {@link #next} has returned null; 0 if its size is not known yet. */
+    static int missingBytes(ByteBuf received) {
+        int there = received.readableBytes() - PREFIX;
+        return there < 0 ? 0 : received.getInt(received.readerIndex() + 1) - there;
+    }
+
     private static InputStream decompress(InputStream message, int maxBytes) {
         try (var gzip = new GZIPInputStream(message)) {
             byte[] bytes = gzip.readNBytes(maxBytes);

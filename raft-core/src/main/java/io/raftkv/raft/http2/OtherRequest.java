@@ -2,35 +2,35 @@ package io.raftkv.raft.http2;
 
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.Headers;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.util.AsciiString;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BiFunction;
 
-/** A request that is not gRPC. It is refused when it is complete, or when its body gets too long to wait for. */
-final class OtherRequest extends Stream {
-
-    private static final byte[] REFUSAL = HeaderBlocks.of(":status", "415", "content-type", "text/plain");
-    private static final byte[] TEXT =
-            "HTTP/2 is only for gRPC here; use HTTP/1.1 for anything else\n".getBytes(StandardCharsets.US_ASCII);
-
-    private final Runnable onEnd;
-    private final boolean wantsBody;
+/** A stream with a request that is not gRPC; see {@link ServerStreams#serveOthers}. */
+final class OtherRequest extends Stream implements ServerStreams.Response {
 
     /** The length of the body according to the headers; negative if they do not say. */
     private final long announcedBytes;
 
+    private final Queue<Runnable> whenSent = new ArrayDeque<>();
+    private final ServerStreams.Request request;
     private long bytes;
-    private boolean isRefused;
+    private boolean isReading;
 
-    OtherRequest(int id, Connection connection, Http2Headers headers, Runnable onEnd) {
+    OtherRequest(
+            int id,
+            Connection connection,
+            Http2Headers headers,
+            BiFunction<Http2Headers, ServerStreams.Response, ServerStreams.Request> handler) {
         super(id, connection);
-        this.onEnd = onEnd;
-        this.wantsBody = !AsciiString.contentEquals("HEAD", headers.method());
         this.announcedBytes = headers.getLong("content-length", -1);
+        setReadyBelow(1);
+        this.request = handler.apply(headers, this);
     }
 
     @Override
@@ -39,13 +39,9 @@ final class OtherRequest extends Stream {
         if (hasPeerFinished() && announcedBytes >= 0 && bytes != announcedBytes) {
             throw Http2Exception.streamError(id(), Http2Error.PROTOCOL_ERROR, "content-length is wrong");
         }
-        if (!isRefused && (hasPeerFinished() || bytes >= connection().settings().windowBytes() / 2)) {
-            isRefused = true;
-            send(new Headers(REFUSAL, !wantsBody));
-            if (wantsBody) {
-                send(new Data(Unpooled.wrappedBuffer(TEXT), true));
-            }
-            flush();
+        request.onData(payload, hasPeerFinished());
+        if (isReading) {
+            credit(connection().settings().windowBytes());
         }
     }
 
@@ -55,14 +51,42 @@ final class OtherRequest extends Stream {
     }
 
     @Override
+    public void readBody() {
+        isReading = true;
+        credit(connection().settings().windowBytes());
+        flush();
+    }
+
+    @Override
+    public void sendHeaders(Http2Headers headers) {
+        send(new Headers(HeaderBlocks.of(headers), false));
+        flush();
+    }
+
+    @Override
+    public void sendData(ByteBuf data, boolean isLast, Runnable sent) {
+        whenSent.add(sent);
+        send(new Data(data, isLast));
+        flush();
+    }
+
+    @Override
+    void onReady() {
+        for (int count = whenSent.size(); count > 0; count--) {
+            whenSent.remove().run();
+        }
+    }
+
+    @Override
     void onSentAll() {
         endResponse();
-        onEnd.run();
+        onReady();
+        request.onEnd();
     }
 
     @Override
     void onBroken(Status reason) {
-        onEnd.run();
+        request.onEnd();
     }
 
     // It reads no messages.
@@ -72,9 +96,6 @@ final class OtherRequest extends Stream {
 
     @Override
     void onPeerFinished() {}
-
-    @Override
-    void onReady() {}
 
     @Override
     void onBadMessage(Status reason) {}

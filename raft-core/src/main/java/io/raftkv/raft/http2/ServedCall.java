@@ -8,6 +8,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.Headers;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -15,6 +17,7 @@ import io.netty.util.AsciiString;
 import java.io.InputStream;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +33,8 @@ final class ServedCall<Q, A> extends Stream {
 
     private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
     private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
+    private static final Metadata.Key<String> ACCEPTED_ENCODINGS =
+            Metadata.Key.of("grpc-accept-encoding", Metadata.ASCII_STRING_MARSHALLER);
     private static final int MAX_TIMEOUT_DIGITS = 8;
 
     private final MethodDescriptor<Q, A> method;
@@ -103,6 +108,8 @@ final class ServedCall<Q, A> extends Stream {
         connection.open(served);
         served.tell(none -> served.listener = definition.getServerCallHandler().startCall(served.call, metadata));
         if (method.getType() != MethodDescriptor.MethodType.UNARY && !served.hasEnded()) {
+            served.context.addListener(
+                    served::onContextEnded, connection.context().executor());
             served.onReady();
         }
         return served;
@@ -139,6 +146,21 @@ final class ServedCall<Q, A> extends Stream {
     private void expire() {
         reset(Http2Error.CANCEL, Status.DEADLINE_EXCEEDED.withDescription("the client's deadline has passed"));
         connection().flush();
+    }
+
+    /** See {@link CallReset}. */
+    private void onContextEnded(Context ended) {
+        if (ended.cancellationCause() instanceof TimeoutException) {
+            expire();
+        }
+    }
+
+    /** A call that is closed keeps nothing, because its status may wait long for a client that does not read. */
+    @Override
+    void onData(ByteBuf payload) throws Http2Exception {
+        if (status == null) {
+            super.onData(payload);
+        }
     }
 
     @Override
@@ -311,7 +333,10 @@ final class ServedCall<Q, A> extends Stream {
                     .setType(MethodDescriptor.MethodType.UNKNOWN)
                     .build();
             return ServerMethodDefinition.create(method, (call, headers) -> {
-                call.close(Status.UNIMPLEMENTED.withDescription(reason), new Metadata());
+                // From this, a client can tell whether its compression was the reason, and choose another one.
+                var trailers = new Metadata();
+                trailers.put(ACCEPTED_ENCODINGS, "identity,gzip");
+                call.close(Status.UNIMPLEMENTED.withDescription(reason), trailers);
                 return new ServerCall.Listener<>() {};
             });
         }

@@ -13,18 +13,21 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.AsciiString;
+import io.raftkv.raft.scenario.Request;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The server's side of a connection. It turns requests into calls, and closes connections that abuse it. */
-final class ServerConnection extends Connection {
+final class ServerConnection extends Connection implements ServerStreams {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
 
@@ -33,7 +36,7 @@ final class ServerConnection extends Connection {
 
     static final long RESET_PERIOD_NANOS = 10_000_000_000L;
 
-    /** Requests that are not gRPC get only a refusal, so no client needs many of them at a time. */
+    /** Unless they are served, requests that are not gRPC get only a refusal, so no client needs many of them at a time. */
     static final int MAX_OTHER_REQUESTS = 100;
 
     static final long INTRODUCTION_SECONDS = 120;
@@ -48,6 +51,7 @@ final class ServerConnection extends Connection {
 
     private Attributes attributes = Attributes.EMPTY;
     private @Nullable Future<?> introductionTimer;
+    private @Nullable BiFunction<Http2Headers, Response, Request> others;
     private boolean hasPreface;
     private int lastStream;
     private int otherRequests;
@@ -139,29 +143,35 @@ final class ServerConnection extends Connection {
         if (headers.method() == null || headers.scheme() == null || path == null || path.isEmpty()) {
             throw streamError(id, Http2Error.PROTOCOL_ERROR, "a request needs a method, a scheme and a path");
         }
-        var stream = isGrpc(headers) ? ServedCall.start(id, this, headers, services) : openOther(id, headers);
+        var stream =
+                ServerStreams.isGrpc(headers) ? ServedCall.start(id, this, headers, services) : openOther(id, headers);
         if (isLast && !stream.hasEnded()) {
             stream.receive(Unpooled.EMPTY_BUFFER, 0, true);
         }
     }
 
-    private static boolean isGrpc(Http2Headers headers) {
-        var type = headers.get("content-type");
-        int length = HeaderBlocks.CONTENT_TYPE.length();
-        return type != null
-                && AsciiString.regionMatches(type, true, 0, HeaderBlocks.CONTENT_TYPE, 0, length)
-                && (type.length() == length || type.charAt(length) == '+' || type.charAt(length) == ';')
-                && AsciiString.contentEquals("POST", headers.method());
+    @Override
+    public void observe(UnaryOperator<Http2FrameListener> decorator) {
+        decorateIncoming(decorator);
+    }
+
+    @Override
+    public void serveOthers(BiFunction<Http2Headers, Response, Request> handler) {
+        others = handler;
     }
 
     private Stream openOther(int id, Http2Headers headers) throws Http2Exception {
         if (otherRequests >= MAX_OTHER_REQUESTS) {
             throw streamError(id, Http2Error.REFUSED_STREAM, "too many requests that are not gRPC");
         }
-        var request = new OtherRequest(id, this, headers, () -> otherRequests--);
-        otherRequests++;
+        var request = new OtherRequest(id, this, headers, others == null ? this::refuse : others);
         open(request);
         return request;
+    }
+
+    private Request refuse(Http2Headers headers, Response response) {
+        otherRequests++;
+        return new OnlyGrpc(headers, response, () -> otherRequests--);
     }
 
     @Override

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * One HTTP/2 stream with gRPC messages and flow control in both directions (RFC 9113, 5.1 and 5.2). Any thread may call
  * the methods that say so. All others, and all {@code on} methods, run on the connection's event loop.
  *
- * <p>The peer may send one window ahead. It gets more credit only while a message is requested, so a stream holds at most
- * a window and one message.
+ * <p>The peer may send one window ahead. It gets more credit only for a message that is requested, so a stream holds at
+ * most a window and one message.
  */
 abstract class Stream {
 
@@ -57,7 +57,9 @@ abstract class Stream {
     /** Received bytes that are not delivered yet. */
     private ByteBuf received = Unpooled.EMPTY_BUFFER;
 
-    private int uncreditedBytes;
+    /** How much the peer may still send. */
+    private int receiveWindow;
+
     private boolean isGzip;
     private boolean hasPeerFinished;
     private boolean isFinishDelivered;
@@ -66,6 +68,7 @@ abstract class Stream {
         this.id = id;
         this.connection = connection;
         this.sendWindow = connection.firstSendWindow();
+        this.receiveWindow = connection.settings().windowBytes();
     }
 
     /** A message, which is valid during this call. */
@@ -239,8 +242,8 @@ abstract class Stream {
     /** A DATA frame, whose payload is valid during this call. */
     final void receive(ByteBuf payload, int padding, boolean isLast) throws Http2Exception {
         checkPeerMaySend();
-        uncreditedBytes += payload.readableBytes() + padding;
-        if (uncreditedBytes > connection.settings().windowBytes()) {
+        receiveWindow -= payload.readableBytes() + padding;
+        if (receiveWindow < 0) {
             throw Http2Exception.streamError(id, Http2Error.FLOW_CONTROL_ERROR, "more data than the window allows");
         }
         hasPeerFinished = isLast;
@@ -295,19 +298,25 @@ abstract class Stream {
         }
         isStalled = !wantsMore;
         boolean hasRest = bytes.isReadable();
+        int window = connection.settings().windowBytes();
+        credit(isStalled ? window - bytes.readableBytes() : Math.max(window, Messages.missingBytes(bytes)));
         if (!received.isReadable()) {
             dropReceived();
         }
         if (hasPeerFinished && !isFinishDelivered && !(isStalled && hasRest)) {
             deliverFinish(hasRest);
-        } else if (!isStalled
-                && !hasPeerFinished
-                && uncreditedBytes >= connection.settings().windowBytes() / 2) {
-            connection.answers().windowUpdate(id, uncreditedBytes);
-            uncreditedBytes = 0;
         }
         if (isStalled && requested.get() > 0) {
             flush(); // the request came too early to see that it was needed
+        }
+    }
+
+    /** Lets the peer send so many bytes from now on, unless that is too little of a change for a frame. */
+    final void credit(int bytes) {
+        int more = bytes - receiveWindow;
+        if (!hasEnded && !hasPeerFinished && more >= connection.settings().windowBytes() / 2) {
+            connection.answers().windowUpdate(id, more);
+            receiveWindow = bytes;
         }
     }
 

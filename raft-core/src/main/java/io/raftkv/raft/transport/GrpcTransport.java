@@ -8,6 +8,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.http2.CallReset;
 import io.raftkv.raft.http2.GrpcServer;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.snapshot.SnapshotPart;
@@ -215,7 +216,12 @@ public final class GrpcTransport implements SharedTransport {
                 .localAddress(address);
         var tls = context.tls();
         return new GrpcServer(
-                sockets, context.connectionSettings(), services, null, StreamEnd.factory(), (channel, http2) -> {
+                sockets,
+                context.connectionSettings(),
+                services,
+                null,
+                new CallReset(StreamEnd.factory()),
+                (channel, http2) -> {
                     if (tls != null) {
                         channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));
                         new TlsWatch(incoming::refusedTls).watch(channel);
@@ -230,8 +236,7 @@ public final class GrpcTransport implements SharedTransport {
                 .applyTo(NettyServerBuilder.forAddress(address))
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
-                .flowControlWindow(context.connectionSettings().windowBytes())
-                .addStreamTracerFactory(StreamEnd.factory())
+                .addStreamTracerFactory(new CallReset(StreamEnd.factory()))
                 .addServices(services);
         var tls = context.tls();
         if (tls == null) {

@@ -23,6 +23,7 @@ import io.raftkv.raft.http2.RawClient.Served;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,10 @@ class ServerConnectionTest {
     void streamThatIsNotReadGetsNoCreditButTheConnectionDoes() {
         var served = call(1);
         client.data(1, framed(0, new byte[WINDOW - 5]));
+        for (int i = 1; i < RawClient.SETTINGS.connectionWindowBytes() / WINDOW; i++) {
+            call(2 * i + 1);
+            client.data(2 * i + 1, framed(0, new byte[WINDOW - 5]));
+        }
         assertThat(client.frames(WINDOW_UPDATE)).extracting(Frame::stream).containsOnly(0);
 
         served.call.request(2);
@@ -91,6 +96,57 @@ class ServerConnectionTest {
         client.data(1, framed(0, new byte[MAX_MESSAGE]));
 
         assertThat(served.messages).containsExactly(new byte[MAX_MESSAGE]);
+    }
+
+    @Test
+    void deliveredMessagesAreCreditedEvenIfNoFurtherOneIsRequested() {
+        call(1).call.request(1);
+
+        client.data(1, framed(0, new byte[WINDOW - 5]));
+
+        assertThat(client.frames(WINDOW_UPDATE).stream()
+                        .mapToInt(frame -> frame.payload().getInt(0))
+                        .sum())
+                .isGreaterThanOrEqualTo(WINDOW / 2);
+    }
+
+    @Test
+    void requestedMessageGetsAllItsCreditAtOnce() {
+        call(1).call.request(1);
+
+        client.data(1, Arrays.copyOf(framed(0, new byte[MAX_MESSAGE]), 5));
+
+        assertThat(client.frames(WINDOW_UPDATE).getFirst().payload().getInt(0)).isEqualTo(MAX_MESSAGE + 5 - WINDOW);
+    }
+
+    @Test
+    void dataThatHasCrossedAResetIsIgnored() { // RFC 9113, 5.1
+        call(1).call.close(Status.NOT_FOUND, new Metadata());
+        assertThat(client.frames(RST_STREAM)).hasSize(1);
+
+        client.data(1, new byte[WINDOW]);
+
+        assertThat(client.frames(RST_STREAM)).hasSize(1);
+    }
+
+    @Test
+    void dataAfterTheClientsOwnResetIsRefusedOnce() {
+        call(1);
+        client.sendInt(RST_STREAM, 1, 8);
+
+        client.data(1, new byte[WINDOW]);
+
+        assertThat(client.frames(RST_STREAM))
+                .extracting(frame -> frame.payload().getUnsignedInt(0))
+                .containsExactly(Http2Error.STREAM_CLOSED.code());
+    }
+
+    @Test
+    void refusalOfAnEncodingNamesTheAcceptedOnes() throws Exception {
+        client.open(1, "grpc-encoding", "deflate");
+
+        assertThat(status()).isEqualTo("12");
+        assertThat(client.lastHeaders().get("grpc-accept-encoding")).hasToString("identity,gzip");
     }
 
     @Test

@@ -173,6 +173,14 @@ class DiagnosisTest {
     }
 
     @Test
+    void clientsThatWereJustDisconnectedForTheirMemoryAreReported() {
+        a.earlierMetrics = "raftkv_client_evictions_total 2";
+        a.metrics = "raftkv_client_evictions_total 5";
+
+        assertOnly(Problem.OVERLOAD, "closed 3 connections of clients that did not read");
+    }
+
+    @Test
     void anExpiredCertificateComesBeforeTheSilenceThatItCauses() {
         c.isDown = true;
         certificates.put(c.endpoint(), new Facts.Validity(NOW.minus(Duration.ofDays(365)), NOW.minusSeconds(1)));

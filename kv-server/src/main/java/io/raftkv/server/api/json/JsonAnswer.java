@@ -1,20 +1,15 @@
 package io.raftkv.server.api.json;
 
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.HttpChunkedInput;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.stream.ChunkedStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
 
 /**
  * The response to one HTTP request: a single text, or lines that are sent as they become available. For use by any
@@ -23,66 +18,58 @@ import java.nio.charset.StandardCharsets;
 final class JsonAnswer {
 
     private static final String JSON = "application/json";
+    private static final int PART_BYTES = 64 << 10;
 
-    private final ChannelHandlerContext connection;
-    private final Runnable onEnd;
-    private final boolean keepAlive;
-
+    private final ResponseWriter writer;
+    private final Executor thread;
     private boolean hasBegun;
 
-    /**
-     * An answer that has not begun.
-     *
-     * @param keepAlive whether the client may send another request afterwards
-     * @param onEnd called by the connection's thread after the last byte has been sent
-     */
-    JsonAnswer(ChannelHandlerContext connection, boolean keepAlive, Runnable onEnd) {
-        this.connection = connection;
-        this.keepAlive = keepAlive;
-        this.onEnd = onEnd;
+    JsonAnswer(ResponseWriter writer, Executor thread) {
+        this.writer = writer;
+        this.thread = thread;
     }
 
     /** Sends a text and ends the response. The text is sent in parts as fast as the client receives them. */
     void sendAll(JsonText text, Runnable sent) {
-        connection.executor().execute(() -> {
+        thread.execute(() -> {
             writeHead(HttpResponseStatus.OK, text.length());
-            end(connection.writeAndFlush(new HttpChunkedInput(new ChunkedStream(text.read()))), sent);
+            sendRest(text.take(), sent);
         });
+    }
+
+    private void sendRest(ByteBuf rest, Runnable sent) {
+        if (rest.readableBytes() <= PART_BYTES) {
+            writer.content(rest, true, sent);
+        } else {
+            writer.content(rest.readRetainedSlice(PART_BYTES), false, () -> thread.execute(() -> sendRest(rest, sent)));
+        }
     }
 
     /** Sends a line of a stream. */
     void sendLine(JsonText line, Runnable sent) {
-        connection.executor().execute(() -> {
+        thread.execute(() -> {
             beginStream();
-            try (var content = line.read()) {
-                connection
-                        .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(content.readAllBytes())))
-                        .addListener(written -> sent.run());
-            } catch (IOException impossible) {
-                throw new IllegalStateException("a text in memory cannot be read", impossible);
-            }
+            writer.content(line.take(), false, sent);
         });
     }
 
     /** Ends a stream. */
     void end(Runnable sent) {
-        connection.executor().execute(() -> {
+        thread.execute(() -> {
             beginStream();
-            end(connection.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT), sent);
+            writer.content(Unpooled.EMPTY_BUFFER, true, sent);
         });
     }
 
     /** Ends the response with an error. In a stream that has begun, the error is the last line. */
     void fail(Status status, Runnable sent) {
-        connection.executor().execute(() -> {
+        thread.execute(() -> {
             var text = (hasBegun ? JsonStatus.printLast(status) : JsonStatus.print(status))
                     .getBytes(StandardCharsets.UTF_8);
             if (!hasBegun) {
                 writeHead(JsonStatus.http(status.getCode()), text.length);
             }
-            var unused =
-                    connection.write(new DefaultHttpContent(Unpooled.wrappedBuffer(text)), connection.voidPromise());
-            end(connection.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT), sent);
+            writer.content(Unpooled.wrappedBuffer(text), true, sent);
         });
     }
 
@@ -96,21 +83,9 @@ final class JsonAnswer {
         hasBegun = true;
         var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, JSON);
-        if (contentLength < 0) {
-            head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-        } else {
-            head.headers().set(HttpHeaderNames.CONTENT_LENGTH, contentLength);
+        if (contentLength >= 0) {
+            HttpUtil.setContentLength(head, contentLength);
         }
-        if (!keepAlive) {
-            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-        }
-        var unused = connection.write(head, connection.voidPromise());
-    }
-
-    private void end(ChannelFuture written, Runnable sent) {
-        written.addListener(done -> {
-            sent.run();
-            onEnd.run();
-        });
+        writer.head(head);
     }
 }

@@ -9,7 +9,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
-import io.raftkv.server.kv.AnswerMemory;
+import io.raftkv.server.api.flow.ChargedCall;
+import io.raftkv.server.api.flow.RequestGate;
+import io.raftkv.server.budget.Charge;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -23,15 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonCall<Q, A> extends ServerCall<Q, A> {
 
-    /** Streams pause while more bytes than this wait for the client. */
-    private static final long READY_BELOW_BYTES = 256 << 10;
+    /** A response is on the heap as objects and as text, which is larger by a third or more. */
+    private static final int RESPONSE_WEIGHT = 3;
 
     /** Larger responses are printed by another thread, because the caller may be the one that applies log entries. */
     private static final int LARGE_BYTES = 64 << 10;
-
-    private static final Status TOO_LARGE = Status.RESOURCE_EXHAUSTED.withDescription(
-            "etcdserver: the response is too large for JSON, or too many large responses are being sent; read less at a"
-                    + " time, with a limit. A write was executed");
 
     private final ServerMethodDefinition<Q, A> method;
     private final JsonMessages messages;
@@ -39,13 +37,14 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
     private final @Nullable String host;
     private final EventLoop thread;
     private final JsonAnswer answer;
-    private final AnswerMemory memory;
+
     private final Queue<Message> requests;
     private final AtomicLong unsentBytes = new AtomicLong();
 
     private @Nullable Listener<Q> listener;
     private long requested;
     private boolean isHalfClosed;
+    private boolean isComplete;
     private @Nullable A singleAnswer;
     private volatile boolean isCancelled;
 
@@ -55,7 +54,6 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
      * @param host the header {@code Host}
      * @param thread the connection's
      * @param answer where the response is sent
-     * @param memory limits the memory of responses in JSON
      */
     JsonCall(
             ServerMethodDefinition<Q, A> method,
@@ -63,8 +61,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
             Attributes attributes,
             @Nullable String host,
             EventLoop thread,
-            JsonAnswer answer,
-            AnswerMemory memory) {
+            JsonAnswer answer) {
         this.method = method;
         this.messages = new JsonMessages(method.getMethodDescriptor());
         this.requests = new ArrayDeque<>(requests);
@@ -72,13 +69,13 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
         this.host = host;
         this.thread = thread;
         this.answer = answer;
-        this.memory = memory;
     }
 
-    /** Passes the call to its service. */
-    void start(Metadata headers) {
+    /** Passes the call to its service. The charge covers the requests, and is closed with the call. */
+    void start(Metadata headers, Charge charge) {
+        var gate = new RequestGate(charge, thread, thread::inEventLoop, RequestGate.Source.PAID);
         try {
-            listener = method.getServerCallHandler().startCall(this, headers);
+            listener = ChargedCall.start(this, headers, method.getServerCallHandler(), gate, RESPONSE_WEIGHT);
             listener.onReady();
             deliver();
         } catch (RuntimeException fault) {
@@ -86,8 +83,11 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
         }
     }
 
-    /** Tells the service that the client has disconnected. */
+    /** Tells the service that the client has disconnected, unless it has received the entire response. */
     void cancel() {
+        if (isComplete || isCancelled) {
+            return;
+        }
         isCancelled = true;
         if (listener != null) {
             listener.onCancel();
@@ -137,16 +137,16 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
         long bytes = line.length();
         unsentBytes.addAndGet(bytes);
         answer.sendLine(line, () -> {
-            long before = unsentBytes.getAndAdd(-bytes);
-            if (listener != null && !isCancelled && before >= READY_BELOW_BYTES && isReady()) {
+            if (unsentBytes.addAndGet(-bytes) == 0 && listener != null && !isCancelled) {
                 listener.onReady();
             }
         });
     }
 
+    /** Only when everything has left, which is what {@link ChargedCall} asks for. */
     @Override
     public boolean isReady() {
-        return unsentBytes.get() < READY_BELOW_BYTES;
+        return unsentBytes.get() == 0;
     }
 
     @Override
@@ -167,17 +167,9 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
     }
 
     private void sendAll(A single) {
-        var room = memory.open();
-        if (!room.take(2L * sizeOf(single))) {
-            answer.fail(TOO_LARGE, this::complete);
-            return;
-        }
         var text = new JsonText();
         messages.print(single, text);
-        answer.sendAll(text, () -> {
-            room.close();
-            complete();
-        });
+        answer.sendAll(text, this::complete);
     }
 
     private static int sizeOf(Object response) {
@@ -186,6 +178,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> {
 
     /** Called when the client has received the entire response. */
     private void complete() {
+        isComplete = true;
         if (listener != null && !isCancelled) {
             listener.onComplete();
         }

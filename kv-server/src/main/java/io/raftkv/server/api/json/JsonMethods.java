@@ -2,14 +2,13 @@ package io.raftkv.server.api.json;
 
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.raftkv.server.kv.AnswerMemory;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The methods that can be called with JSON, by path, and the memory for their responses. Thread-safe. */
+/** The methods that can be called with JSON, by path. Thread-safe. */
 public final class JsonMethods {
 
     /** All paths begin like one of these. The second one is that of etcd 3.3, which older clients still use. */
@@ -67,9 +66,6 @@ public final class JsonMethods {
             v3electionpb.Election     Resign               election/resign
             """;
 
-    /** For the text of large responses, in addition to the memory of the responses themselves. */
-    private final AnswerMemory memory = new AnswerMemory(Runtime.getRuntime().maxMemory() / 8);
-
     private final Map<String, String> nameByPath = new HashMap<>();
     private final Map<String, ServerMethodDefinition<?, ?>> methodByName = new HashMap<>();
 
@@ -92,11 +88,6 @@ public final class JsonMethods {
     /** Whether this URI has the prefix of the JSON interface, even if it names no method. */
     static boolean areAt(String uri) {
         return PREFIXES.stream().anyMatch(uri::startsWith);
-    }
-
-    /** Limits the memory of responses in JSON. */
-    AnswerMemory memory() {
-        return memory;
     }
 
     /** The full name of the gRPC method at this path, or null. */

@@ -1,11 +1,9 @@
 package io.raftkv.server.api.json;
 
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -54,10 +52,9 @@ final class JsonText implements Appendable {
         return endPart(0).bytes;
     }
 
-    /** Reads the text. */
-    InputStream read() {
+    /** The text, without a copy. It is on the heap, so it needs no release. */
+    ByteBuf take() {
         endPart(0);
-        return new SequenceInputStream(Collections.enumeration(
-                parts.stream().map(ByteArrayInputStream::new).toList()));
+        return Unpooled.wrappedBuffer(parts.toArray(byte[][]::new));
     }
 }

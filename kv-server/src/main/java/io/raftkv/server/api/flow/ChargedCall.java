@@ -1,0 +1,286 @@
+package io.raftkv.server.api.flow;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.raftkv.server.budget.Charge;
+import io.raftkv.server.mvcc.KvError;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call whose memory is charged to its connection. It precedes all interceptors. Services find its {@link
+ * ResponseMemory} in the context.
+ */
+public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+    /** The refusal that etcd's clients know. The request was not executed, so a client may repeat it. */
+    public static final Status TOO_MANY_REQUESTS =
+            Status.RESOURCE_EXHAUSTED.withDescription(KvError.TOO_MANY_REQUESTS.text());
+
+    /** The text must not say that nothing was executed. */
+    public static final Status NO_MEMORY = Status.RESOURCE_EXHAUSTED.withDescription(
+            "etcdserver: no memory for the response, which may be too large; read less at a time, with a limit. A write"
+                    + " was executed");
+
+    /** Clients resume a stream after this. */
+    public static final Status NO_MEMORY_FOR_STREAM = Status.UNAVAILABLE.withDescription(
+            "etcdserver: no memory for the next response of this stream; open it again");
+
+    /** The objects of an open call, and those of each of its headers. */
+    private static final int CALL_BYTES = 1_200;
+
+    private static final int HEADER_BYTES = 48;
+
+    /** gRPC's default. */
+    private static final int READY_BELOW_BYTES = 32 << 10;
+
+    /** Smaller requests are bounded by the limit on their number, even after their clients have given up. */
+    private static final int LARGE_REQUEST_BYTES = 4 << 10;
+
+    /** Longer than any request waits for a leader. */
+    private static final Duration LONGEST_WORK = Duration.ofSeconds(30);
+
+    private final Charge charge;
+    private final Executor thread;
+    private final RequestGate gate;
+    private final ResponseMemory responses;
+    private final boolean hasSingleAnswer;
+    private final Context context;
+
+    /** Used only by the thread, like the next field. */
+    private Listener<Q> service = new Listener<>() {};
+
+    private boolean isRefused;
+    private volatile int readyBelowBytes = READY_BELOW_BYTES;
+
+    // Guarded by this object's lock.
+    private long unsentBytes;
+    private boolean owesReady = true;
+    private boolean isWorking;
+    private boolean isClosed;
+    private @Nullable Future<?> endOfWork;
+
+    private ChargedCall(ServerCall<Q, A> call, Charge charge, Executor thread, RequestGate gate, int responseWeight) {
+        super(call);
+        this.charge = charge;
+        this.thread = thread;
+        this.gate = gate;
+        this.responses = new ResponseMemory(charge, responseWeight, () -> tell(this::becomeReady));
+        this.hasSingleAnswer = call.getMethodDescriptor().getType().serverSendsOneMessage();
+        this.context = responses.addTo(Context.current());
+    }
+
+    /**
+     * Passes a call on. Closes the gate's charge when the call has ended and its service no longer needs the request.
+     *
+     * @param responseWeight the memory that a response needs on this transport, as a multiple of its size
+     * @param next must lead to an interceptor that ends the call if it gets a {@link Status} in place of a request
+     */
+    public static <Q, A> Listener<Q> start(
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next,
+            RequestGate gate,
+            int responseWeight) {
+        var charged = new ChargedCall<>(call, gate.charge(), gate.thread(), gate, responseWeight);
+        gate.connect(call, charged::refuse);
+        if (!charged.hasSingleAnswer) {
+            call.setOnReadyThreshold(1); // to learn when everything has left
+        }
+        boolean fits = charged.charge.queue(CALL_BYTES + sizeOf(headers));
+        var previous = charged.context.attach();
+        try {
+            charged.service = next.startCall(charged, headers);
+        } catch (RuntimeException | Error failed) { // gRPC closes the call, but tells no listener
+            charged.end();
+            throw failed;
+        } finally {
+            charged.context.detach(previous);
+        }
+        if (fits) {
+            gate.open();
+        } else {
+            charged.refuse(TOO_MANY_REQUESTS);
+        }
+        return charged.new Events();
+    }
+
+    private static long sizeOf(Metadata headers) {
+        long bytes = 0;
+        for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
+            bytes += HEADER_BYTES / 2 + nameOrValue.length;
+        }
+        return bytes;
+    }
+
+    /** The way through the interceptors lets the meters and the audit log see the refusal. */
+    @SuppressWarnings("unchecked") // see start
+    private void refuse(Status reason) {
+        if (!isRefused) {
+            isRefused = true;
+            gate.close();
+            inContext(listener -> listener.onMessage((Q) reason));
+        }
+    }
+
+    private void tell(Runnable event) {
+        try {
+            thread.execute(event);
+        } catch (RejectedExecutionException stopped) {
+            // The connection is closed.
+        }
+    }
+
+    private void inContext(Consumer<Listener<Q>> event) {
+        var previous = context.attach();
+        try {
+            event.accept(service);
+        } finally {
+            context.detach(previous);
+        }
+    }
+
+    @Override
+    public void request(int messages) {
+        gate.request(messages);
+    }
+
+    @Override
+    public synchronized void sendHeaders(Metadata headers) {
+        if (!isClosed) {
+            super.sendHeaders(headers);
+        }
+    }
+
+    @Override
+    public synchronized void sendMessage(A message) {
+        if (isClosed) {
+            return;
+        }
+        int bytes =
+                message instanceof ByteString encoded ? encoded.size() : ((MessageLite) message).getSerializedSize();
+        if (!responses.send(bytes, hasSingleAnswer)) {
+            close(hasSingleAnswer || responses.isTooLarge(bytes) ? NO_MEMORY : NO_MEMORY_FOR_STREAM, new Metadata());
+            return;
+        }
+        unsentBytes += bytes;
+        charge.setSending(true);
+        super.sendMessage(message);
+        if (!hasSingleAnswer) {
+            noteIfDrained();
+        }
+    }
+
+    /** Releases the memory of the responses if all of them have left. */
+    private synchronized void noteIfDrained() {
+        if (unsentBytes > 0 && super.isReady()) {
+            unsentBytes = 0;
+            responses.drained();
+            charge.setSending(false);
+        }
+    }
+
+    @Override
+    public void setOnReadyThreshold(int bytes) {
+        readyBelowBytes = bytes;
+    }
+
+    @Override
+    public synchronized boolean isReady() {
+        boolean isReady = !isClosed && unsentBytes < readyBelowBytes;
+        owesReady |= !isReady;
+        return isReady;
+    }
+
+    private void becomeReady() {
+        synchronized (this) {
+            if (isClosed || responses.hasEnded()) {
+                return;
+            }
+            owesReady = false;
+        }
+        inContext(Listener::onReady);
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+        if (endOfWork != null) {
+            endOfWork.cancel(false);
+            charge.close();
+        }
+        if (!isClosed) {
+            isClosed = true;
+            charge.setSending(endOfWork == null);
+            super.close(status, trailers);
+        }
+    }
+
+    /** A request stays in the queue of the log when its client gives up, and so must stay charged. */
+    private synchronized void end() {
+        gate.close();
+        responses.end();
+        charge.setSending(false);
+        if (isWorking && !isClosed && charge.grantedBytes() > LARGE_REQUEST_BYTES) {
+            endOfWork = charge.after(LONGEST_WORK, charge::close);
+        } else {
+            charge.close();
+        }
+    }
+
+    /** What the transport reports, on the thread. */
+    private final class Events extends Listener<Q> {
+        @Override
+        public void onMessage(Q request) {
+            if (!isRefused && gate.arrived(request)) {
+                inContext(listener -> listener.onMessage(request));
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!isRefused) {
+                synchronized (ChargedCall.this) {
+                    isWorking = getMethodDescriptor().getType().clientSendsOneMessage();
+                }
+                inContext(Listener::onHalfClose);
+            }
+        }
+
+        @Override
+        public void onReady() {
+            boolean isNews;
+            synchronized (ChargedCall.this) {
+                if (!hasSingleAnswer) {
+                    noteIfDrained();
+                }
+                isNews = owesReady && unsentBytes < readyBelowBytes;
+            }
+            if (isNews) {
+                becomeReady();
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            end();
+            inContext(Listener::onCancel);
+        }
+
+        @Override
+        public void onComplete() {
+            end();
+            inContext(Listener::onComplete);
+        }
+    }
+}

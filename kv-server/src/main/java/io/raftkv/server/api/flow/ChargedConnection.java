@@ -1,0 +1,97 @@
+package io.raftkv.server.api.flow;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.util.NetUtil;
+import io.raftkv.server.budget.Account;
+import io.raftkv.server.budget.Charge;
+import io.raftkv.server.budget.MemoryBudget;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+
+/**
+ * The first handler of a client's connection. It has the connection's {@link Account}, and charges what waits for the
+ * socket. Belongs to the event loop.
+ */
+public final class ChargedConnection extends ChannelDuplexHandler {
+
+    /** Longer than a pause for garbage collection, and shorter than the usual timeout of the clients that wait. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private final Account account;
+    private final Charge socket;
+    private long unflushedBytes;
+    private long pendingBytes;
+    private boolean isFollowing;
+
+    private ChargedConnection(Account account) {
+        this.account = account;
+        this.socket = account.open();
+    }
+
+    /** Opens the account of a new connection, and puts its handler before all others, including that of TLS. */
+    public static Account addTo(Channel channel, MemoryBudget budget) {
+        var client = channel.remoteAddress() instanceof InetSocketAddress remote
+                ? NetUtil.toSocketAddressString(remote)
+                : "";
+        var connection = new ChargedConnection(budget.open(client, PATIENCE, () -> disconnect(channel)));
+        channel.pipeline().addFirst(connection);
+        channel.closeFuture().addListener(closed -> connection.socket.close());
+        return connection.account;
+    }
+
+    /** Bypasses the other handlers, which would wait until the client has read their goodbye. */
+    private static void disconnect(Channel channel) {
+        var first = channel.pipeline().context(ChargedConnection.class);
+        if (first != null) {
+            var unused = first.close();
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        unflushedBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+        var unused = context.write(message, promise);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        context.flush();
+        count(context);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (context.channel().isWritable()) {
+            count(context);
+        }
+        context.fireChannelWritabilityChanged();
+    }
+
+    private void count(ChannelHandlerContext context) {
+        var buffer = context.channel().unsafe().outboundBuffer();
+        long pending = buffer == null ? 0 : buffer.totalPendingWriteBytes();
+        account.progress(Math.max(0, unflushedBytes + pendingBytes - pending));
+        unflushedBytes = 0;
+        if (pending != pendingBytes) {
+            socket.force(pending - pendingBytes);
+            if (pending < pendingBytes) {
+                socket.setSending(false); // the oldest bytes have left
+            }
+            socket.setSending(pending > 0);
+            pendingBytes = pending;
+        }
+        if (pending > 0 && !isFollowing) {
+            isFollowing = true; // nothing else reports that the rest has left
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(left -> context.executor().execute(() -> {
+                        isFollowing = false;
+                        count(context);
+                    }));
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.raftkv.server.budget;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What one connection holds of a {@link MemoryBudget}, and whether its client makes progress. */
+public final class Account {
+
+    /** A client makes progress each time it has read or sent this much. */
+    static final long PROGRESS_BYTES = 64 << 10;
+
+    /** A client that neglects only some of its calls gets this many times the usual patience. */
+    static final int PATIENCE_FOR_ONE_CALL = 10;
+
+    private static final int LONGEST_NAME = 100;
+
+    /** A call that waits for memory. */
+    record Waiter(Charge charge, long bytes, long since, long maxNanos, CompletableFuture<Boolean> answer) {}
+
+    private final MemoryBudget budget;
+    private final String client;
+    private final long patienceNanos;
+    private final Runnable disconnect;
+    private final AtomicLong moved = new AtomicLong();
+    private volatile long progressAt;
+    private volatile String user = "";
+
+    // Guarded by the budget's lock.
+    private final Set<Charge> charges = new HashSet<>();
+
+    /** Small calls pass large ones, so that a bulk load does not delay the rest of its program. */
+    private final Queue<Waiter> small = new ArrayDeque<>(0);
+
+    private final Queue<Waiter> large = new ArrayDeque<>(0);
+    private long granted;
+    private long queued;
+    private boolean isEvicted;
+
+    Account(MemoryBudget budget, String client, Duration patience, Runnable disconnect) {
+        this.budget = budget;
+        this.client = client;
+        this.patienceNanos = patience.toNanos();
+        this.disconnect = disconnect;
+        this.progressAt = budget.now();
+    }
+
+    /** Begins to count for one call. Any thread may call it. */
+    public Charge open() {
+        var charge = new Charge(budget, this);
+        synchronized (budget) {
+            if (charges.isEmpty()) {
+                budget.enlist(this, true);
+            }
+            charges.add(charge);
+        }
+        return charge;
+    }
+
+    /** The client has read or sent so many bytes that the server was waiting for. Any thread may call it. */
+    public void progress(long bytes) {
+        if (moved.addAndGet(bytes) >= PROGRESS_BYTES) {
+            moved.set(0);
+            progressAt = budget.now();
+        }
+    }
+
+    /** Names the user of the latest call, for the log. Any thread may call it. */
+    public void identify(String name) {
+        user = name;
+    }
+
+    // The caller of the following methods holds the budget's lock.
+
+    long granted() {
+        return granted;
+    }
+
+    long queued() {
+        return queued;
+    }
+
+    long held() {
+        return granted + queued;
+    }
+
+    void count(long moreGranted, long moreQueued) {
+        granted += moreGranted;
+        queued += moreQueued;
+        budget.count(moreGranted, moreQueued);
+    }
+
+    void remove(Charge charge) {
+        charges.remove(charge);
+        if (charges.isEmpty()) {
+            budget.enlist(this, false);
+        }
+    }
+
+    void await(Waiter waiter) {
+        (waiter.bytes() <= MemoryBudget.MODEST_BYTES ? small : large).add(waiter);
+        budget.await(this);
+    }
+
+    /** Whether a call waits for memory. */
+    boolean isHeldBack() {
+        return next(small) != null || next(large) != null;
+    }
+
+    /** Whether a call would have to wait even if this connection held nothing else. */
+    boolean waitsForOthers() {
+        return Stream.of(small, large)
+                .map(Account::next)
+                .anyMatch(waiter -> waiter != null && !budget.mayGrant(this, waiter.bytes(), 0));
+    }
+
+    /** Grants memory to the next call if it fits, and adds the action that tells it. */
+    boolean grantNext(List<Runnable> answers) {
+        return grantNext(small, answers) || grantNext(large, answers);
+    }
+
+    private static boolean grantNext(Queue<Waiter> line, List<Runnable> answers) {
+        var waiter = next(line);
+        if (waiter == null || !waiter.charge().tryAcquire(waiter.bytes())) {
+            return false;
+        }
+        line.remove();
+        answers.add(() -> waiter.answer().complete(true));
+        return true;
+    }
+
+    private static @Nullable Waiter next(Queue<Waiter> line) {
+        while (!line.isEmpty() && line.element().charge().isClosed()) {
+            line.remove();
+        }
+        return line.peek();
+    }
+
+    /** Adds the actions that refuse the calls which have waited too long. Forgets those that have ended. */
+    void expire(long now, List<Runnable> answers) {
+        for (var line : List.of(small, large)) {
+            line.removeIf(waiter -> {
+                boolean isLate = now - waiter.since() >= waiter.maxNanos();
+                if (isLate) {
+                    answers.add(() -> waiter.answer().complete(false));
+                }
+                return isLate || waiter.charge().isClosed();
+            });
+        }
+    }
+
+    /** For how long the server has been waiting for this client without progress; 0 if it does not wait. */
+    long stalledNanos(long now) {
+        return Math.min(longestWait(now), now - progressAt);
+    }
+
+    boolean hasExhaustedPatience(long now) {
+        return stalledNanos(now) >= patienceNanos || longestWait(now) >= PATIENCE_FOR_ONE_CALL * patienceNanos;
+    }
+
+    private long longestWait(long now) {
+        return charges.stream()
+                .mapToLong(charge -> charge.waitedForClient(now))
+                .max()
+                .orElse(0);
+    }
+
+    boolean isEvicted() {
+        return isEvicted;
+    }
+
+    /** Returns the action that closes the connection. */
+    Runnable evict() {
+        isEvicted = true;
+        return disconnect;
+    }
+
+    String describe(long now) {
+        var name = new StringBuilder();
+        user.codePoints()
+                .limit(LONGEST_NAME)
+                .forEach(each -> name.appendCodePoint(Character.isISOControl(each) || each == '"' ? '?' : each));
+        return "client=" + client + " user=\"" + name + "\" heldBytes=" + held() + " waitedMillis="
+                + TimeUnit.NANOSECONDS.toMillis(longestWait(now));
+    }
+}

@@ -1,0 +1,329 @@
+package io.raftkv.server.budget;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.BaseUnits;
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.PlatformDependent;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits all bytes that clients make a server hold. Thread-safe; its lock also guards its accounts and their charges.
+ *
+ * <p>A byte is <em>granted</em> if the server could wait for it: a request that it lets a client send, or a response. It
+ * is <em>queued</em> if it has arrived unasked: an open call, or the first window of a request that is not granted yet.
+ * Queued bytes are limited to five eighths of the budget, so there is always room for the grants that end them.
+ *
+ * <p>The less is free, the less a connection may hold (the dynamic threshold of Choudhury and Hahne), so greedy clients
+ * never get everything:
+ *
+ * <ul>
+ *   <li>A connection gets memory for several calls at once only from the first half of the budget, and at most a third of
+ *       what the others have left of it.
+ *   <li>The second half is for one call of each connection.
+ *   <li>Its last sixteenth is only for connections that hold next to nothing.
+ * </ul>
+ *
+ * <p>What does not fit waits. Memory that only a client can free, by reading or by finishing a request, is taken back by
+ * closing its connection.
+ */
+public final class MemoryBudget implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
+
+    /** A connection that holds no more than this may use the reserve. */
+    static final long MODEST_BYTES = 64 << 10;
+
+    /** The interval at which stalled connections are looked for while memory is short. */
+    static final Duration TICK = Duration.ofMillis(250);
+
+    /** The same for queued bytes: some calls, and the first windows of a few large messages. */
+    private static final long MODEST_QUEUE_BYTES = 384 << 10;
+
+    private static final int RESERVE_FRACTION = 16;
+
+    private final long limit;
+    private final EventExecutor timer;
+    private final Set<Account> accounts = new LinkedHashSet<>();
+
+    /** The accounts with waiting calls. The first one is served next. */
+    private final Set<Account> waiting = new LinkedHashSet<>();
+
+    private final LongAdder evictions = new LongAdder();
+    private long granted;
+    private long queued;
+    private boolean hasRefused;
+    private boolean isGrantDue;
+    private boolean isTickDue;
+
+    /**
+     * A budget of which nothing is used.
+     *
+     * @param timer tells the time, and completes the futures of waiting calls
+     */
+    public MemoryBudget(long limitBytes, EventExecutor timer) {
+        this.limit = limitBytes;
+        this.timer = timer;
+    }
+
+    /** The budget that fits the memory of this JVM. It has a thread, which starts when a call has to wait. */
+    public static MemoryBudget ofThisProcess() {
+        var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        return new MemoryBudget(
+                limitFor(
+                        Runtime.getRuntime().maxMemory(),
+                        PlatformDependent.maxDirectMemory(),
+                        system.getTotalMemorySize()),
+                new DefaultEventExecutor(new DefaultThreadFactory("memory-budget", true)));
+    }
+
+    /**
+     * A counted byte may exist once on the heap and once in a network buffer. The rest of both is for the log, the
+     * watches and the peers.
+     *
+     * @param physical the memory of the machine, or of the container
+     */
+    static long limitFor(long heap, long direct, long physical) {
+        return Math.min(heap / 8 * 3, Math.min(direct / 2, physical / 4));
+    }
+
+    /** Registers the meters. */
+    public void register(MeterRegistry registry) {
+        gauge(registry, "raftkv.client.memory", this::usedBytes, "Memory that is held for clients");
+        gauge(
+                registry,
+                "raftkv.client.memory.limit",
+                () -> limit,
+                "The budget for the memory that is held for clients");
+        gauge(registry, "raftkv.answers", this::grantedBytes, "Memory of requests in progress, and of their responses");
+        FunctionCounter.builder("raftkv.client.evictions", evictions, LongAdder::sum)
+                .description("Connections that were closed because they held memory and did not read")
+                .register(registry);
+    }
+
+    private static void gauge(MeterRegistry registry, String name, Supplier<Number> bytes, String description) {
+        Gauge.builder(name, bytes)
+                .description(description)
+                .baseUnit(BaseUnits.BYTES)
+                .register(registry);
+    }
+
+    /**
+     * Opens the account of a connection. It needs no closing.
+     *
+     * @param client its address, for the log
+     * @param patience how long it may make no progress while memory is short
+     * @param disconnect must end all calls of the connection and drop their unsent responses, without blocking
+     */
+    public Account open(String client, Duration patience, Runnable disconnect) {
+        return new Account(this, client, patience, disconnect);
+    }
+
+    /** The size of the largest response, in bytes. */
+    public long maxResponseBytes() {
+        return limit / 3 * 2;
+    }
+
+    /** All bytes that are counted now. */
+    public synchronized long usedBytes() {
+        return granted + queued;
+    }
+
+    private synchronized long grantedBytes() {
+        return granted;
+    }
+
+    EventExecutor timer() {
+        return timer;
+    }
+
+    long now() {
+        return timer.ticker().nanoTime();
+    }
+
+    // The rules. The caller holds the lock.
+
+    long free() {
+        return limit - granted - queued;
+    }
+
+    /** The most that one call could get if all grants ended. */
+    long obtainable() {
+        return limit - limit / RESERVE_FRACTION - queued;
+    }
+
+    /**
+     * Whether an account may be granted more.
+     *
+     * @param besides what it has been granted for other calls
+     */
+    boolean mayGrant(Account account, long bytes, long besides) {
+        long free = free() - bytes;
+        if (account.granted() + bytes <= MODEST_BYTES) {
+            return free >= 0;
+        }
+        return free >= limit / RESERVE_FRACTION && (besides <= MODEST_BYTES || 2 * besides <= limit / 2 - granted);
+    }
+
+    /** Whether an account may keep what it has queued. */
+    boolean mayQueue(Account account) {
+        return account.queued() <= MODEST_QUEUE_BYTES
+                ? queued <= limit / 8 * 5
+                : account.queued() <= 2 * (limit / 2 - limit / RESERVE_FRACTION - queued);
+    }
+
+    // Changes. The caller holds the lock.
+
+    void count(long moreGranted, long moreQueued) {
+        granted += moreGranted;
+        queued += moreQueued;
+        if ((moreGranted < 0 || moreQueued < 0) && !waiting.isEmpty() && !isGrantDue) {
+            isGrantDue = true;
+            later(Duration.ZERO, this::grantWaiting);
+        }
+        if (isOverdrawn()) {
+            watch();
+        }
+    }
+
+    void enlist(Account account, boolean hasCalls) {
+        if (hasCalls) {
+            accounts.add(account);
+        } else {
+            accounts.remove(account);
+        }
+    }
+
+    void await(Account account) {
+        waiting.add(account);
+        watch();
+    }
+
+    void noteRefusal() {
+        hasRefused = true;
+        watch();
+    }
+
+    private void watch() {
+        if (!isTickDue) {
+            isTickDue = true;
+            later(isOverdrawn() ? TICK.dividedBy(10) : TICK, this::tick);
+        }
+    }
+
+    private void later(Duration delay, Runnable task) {
+        try {
+            var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            // The server has stopped, and its connections are closed.
+        }
+    }
+
+    /** Serves one call of each account in turn, until none fits. */
+    private void grantWaiting() {
+        var answers = new ArrayList<Runnable>();
+        synchronized (this) {
+            isGrantDue = false;
+            var turns = new ArrayDeque<>(waiting);
+            for (var account = turns.poll(); account != null; account = turns.poll()) {
+                if (account.grantNext(answers)) {
+                    waiting.remove(account);
+                    waiting.add(account);
+                    turns.add(account);
+                }
+            }
+            waiting.removeIf(account -> !account.isHeldBack());
+        }
+        answers.forEach(Runnable::run);
+    }
+
+    // Taking memory back.
+
+    private void tick() {
+        var actions = new ArrayList<Runnable>();
+        synchronized (this) {
+            long now = now();
+            for (var account : victims(now)) {
+                String facts = account.describe(now);
+                actions.add(() -> logEviction(facts));
+                actions.add(account.evict());
+            }
+            waiting.forEach(account -> account.expire(now, actions));
+            hasRefused = false;
+            isTickDue = false;
+            if (!waiting.isEmpty() || isOverdrawn()) {
+                watch();
+            }
+        }
+        actions.forEach(Runnable::run);
+        grantWaiting();
+    }
+
+    /**
+     * A stalled connection is closed if its own calls wait for memory, because they would wait forever. Others are
+     * closed only while memory is short: those first that hold most for longest, until an eighth is freed.
+     */
+    private List<Account> victims(long now) {
+        record Stalled(Account account, long bytes, double byteNanos) {}
+        var stalled = new ArrayList<Stalled>();
+        for (var account : accounts) {
+            long nanos = account.stalledNanos(now);
+            if (!account.isEvicted() && (account.hasExhaustedPatience(now) || (isOverdrawn() && nanos > 0))) {
+                stalled.add(new Stalled(account, account.held(), (double) account.held() * nanos));
+            }
+        }
+        stalled.sort(Comparator.comparingDouble(Stalled::byteNanos).reversed());
+        long wanted = isShort() ? limit / 8 : 0;
+        boolean isNearlyFull = free() < limit / RESERVE_FRACTION;
+        var victims = new ArrayList<Account>();
+        for (var each : stalled) {
+            if (each.account().isHeldBack() || (wanted > 0 && (isNearlyFull || each.bytes() > MODEST_BYTES))) {
+                victims.add(each.account());
+                wanted -= each.bytes();
+            }
+        }
+        return victims;
+    }
+
+    /** Not if a connection merely waits because it has its share already. */
+    private boolean isShort() {
+        return hasRefused || granted > limit / 2 || waiting.stream().anyMatch(Account::waitsForOthers);
+    }
+
+    /** Bytes that could not be refused have exceeded the budget by far, so there is no time for patience. */
+    private boolean isOverdrawn() {
+        return granted + queued > limit + limit / 8;
+    }
+
+    private void logEviction(String facts) {
+        evictions.increment();
+        LOG.warn(
+                "closed the connection of a client that holds memory and does not read, or does not finish its request;"
+                        + " it can reconnect. If it is healthy, give this member a larger heap {} budgetBytes={}",
+                facts,
+                limit);
+    }
+
+    /** Ends the thread. Calls that still wait get no answer. */
+    @Override
+    public void close() {
+        var unused = timer.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,93 @@
+package io.raftkv.server.kv;
+
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.mvcc.KvException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets large proposals wait for earlier ones. A leader refuses every proposal while too much is uncommitted, so a client
+ * that sends many large ones would otherwise make the writes of all others fail. The waiting ones are charged to their
+ * clients' connections. Thread-safe.
+ */
+final class ProposalWindow {
+
+    /** Smaller proposals never wait. The limit on their number bounds them. */
+    static final int LARGE_BYTES = 2 << 10;
+
+    private record Waiter(int bytes, CompletableFuture<Void> turn) {}
+
+    private final long maxBytes;
+    private final Queue<Waiter> waiting = new ArrayDeque<>();
+    private long bytesInFlight;
+
+    /** A single proposal may be larger than {@code maxBytes}. */
+    ProposalWindow(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** Makes a proposal of this size when it is its turn. */
+    <T> CompletableFuture<T> propose(int bytes, Supplier<CompletableFuture<T>> proposal) {
+        if (bytes < LARGE_BYTES) {
+            return proposal.get();
+        }
+        var turn = new CompletableFuture<Void>();
+        var outcome = turn.thenCompose(now -> make(bytes, proposal));
+        synchronized (this) {
+            waiting.add(new Waiter(bytes, turn));
+        }
+        admit();
+        return outcome;
+    }
+
+    private <T> CompletableFuture<T> make(int bytes, Supplier<CompletableFuture<T>> proposal) {
+        CompletableFuture<T> made;
+        try {
+            made = proposal.get();
+        } catch (RuntimeException invalid) {
+            made = CompletableFuture.failedFuture(invalid);
+        }
+        return made.whenComplete((result, failure) -> finish(bytes, failure));
+    }
+
+    /** Without a leader, each window would wait for its own timeout. So one failure refuses all that wait. */
+    private void finish(int bytes, @Nullable Throwable failure) {
+        List<Waiter> refused = List.of();
+        synchronized (this) {
+            bytesInFlight -= bytes;
+            if (failure != null) {
+                refused = List.copyOf(waiting);
+                waiting.clear();
+            }
+        }
+        if (failure == null) {
+            admit();
+            return;
+        }
+        var cause = RaftNode.causeOf(failure);
+        boolean isAlsoTrueOfThem = cause instanceof RaftException.NoLeader || cause instanceof RaftException.DiskFull;
+        refused.forEach(waiter -> waiter.turn()
+                .completeExceptionally(isAlsoTrueOfThem ? cause : new KvException(KvError.TOO_MANY_REQUESTS)));
+    }
+
+    private void admit() {
+        for (var next = takeNext(); next != null; next = takeNext()) {
+            next.turn().complete(null);
+        }
+    }
+
+    private synchronized @Nullable Waiter takeNext() {
+        var next = waiting.peek();
+        if (next == null || (bytesInFlight > 0 && bytesInFlight + next.bytes() > maxBytes)) {
+            return null;
+        }
+        bytesInFlight += next.bytes();
+        return waiting.remove();
+    }
+}

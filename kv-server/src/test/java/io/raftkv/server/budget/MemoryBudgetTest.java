@@ -1,0 +1,218 @@
+package io.raftkv.server.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The rules of the budget, in simulated time. */
+class MemoryBudgetTest {
+
+    private static final long MIB = 1 << 20;
+    private static final long LIMIT = 192 * MIB;
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private final EmbeddedChannel time = new EmbeddedChannel();
+    private final MemoryBudget budget = new MemoryBudget(LIMIT, time.eventLoop());
+    private final List<String> closed = new ArrayList<>();
+
+    @BeforeEach
+    void stopTheClock() {
+        time.freezeTime();
+    }
+
+    private Account connect(String name) {
+        return budget.open(name, PATIENCE, () -> closed.add(name));
+    }
+
+    private void pass(Duration duration) {
+        for (long nanos = 0; nanos <= duration.toNanos(); nanos += MemoryBudget.TICK.toNanos()) {
+            time.runPendingTasks();
+            time.advanceTimeBy(MemoryBudget.TICK.toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** Opens calls of one MiB as long as the account gets them. */
+    private static List<Charge> fill(Account account) {
+        var charges = new ArrayList<Charge>();
+        for (var charge = account.open(); charge.tryAcquire(MIB); charge = account.open()) {
+            charges.add(charge);
+        }
+        return charges;
+    }
+
+    private Charge unread(String name, long bytes) {
+        var charge = connect(name).open();
+        assertThat(charge.tryAcquire(bytes)).isTrue();
+        charge.setSending(true);
+        return charge;
+    }
+
+    @Test
+    void budgetFitsTheScarcestKindOfMemory() {
+        assertThat(MemoryBudget.limitFor(512 * MIB, 512 * MIB, 8192 * MIB)).isEqualTo(LIMIT);
+        assertThat(MemoryBudget.limitFor(2048 * MIB, 256 * MIB, 8192 * MIB)).isEqualTo(128 * MIB);
+        assertThat(MemoryBudget.limitFor(2048 * MIB, 2048 * MIB, 1024 * MIB)).isEqualTo(256 * MIB);
+    }
+
+    @Test
+    void greedyConnectionGetsASixthButASingleResponseMayBeLarger() {
+        assertThat(fill(connect("greedy"))).hasSize(33).allSatisfy(Charge::close);
+
+        assertThat(connect("backup").open().tryAcquire(budget.maxResponseBytes()))
+                .isTrue();
+    }
+
+    @Test
+    void noNumberOfGreedyConnectionsTakesTheReserve() {
+        for (int i = 0; i < 20; i++) {
+            fill(connect("greedy"));
+        }
+        assertThat(connect("ordinary").open().tryAcquire(LIMIT / 4)).isTrue();
+        for (int i = 0; i < 500; i++) {
+            fill(connect("greedy"));
+        }
+
+        assertThat(budget.usedBytes()).isEqualTo(LIMIT - LIMIT / 16);
+        assertThat(connect("modest").open().tryAcquire(MemoryBudget.MODEST_BYTES))
+                .isTrue();
+    }
+
+    @Test
+    void callWaitsUntilMemoryIsReturnedAndSmallOnesPassLargeOnes() {
+        var account = connect("greedy");
+        var calls = fill(account);
+        var large = account.open().acquire(170 * MIB, Charge.NO_TIMEOUT);
+        var small = account.open().acquire(10_000, Charge.NO_TIMEOUT);
+        assertThat(account.open().tryAcquire(Charge.TINY_BYTES))
+                .as("a keep-alive")
+                .isTrue();
+        pass(Duration.ofMinutes(1));
+        assertThat(List.of(large, small)).noneMatch(CompletableFuture::isDone);
+
+        calls.getFirst().close();
+        time.runPendingTasks();
+        assertThat(small).isCompletedWithValue(true);
+        assertThat(large).isNotDone();
+
+        calls.forEach(Charge::close);
+        time.runPendingTasks();
+        assertThat(large).isCompletedWithValue(true);
+        assertThat(closed).isEmpty();
+    }
+
+    @Test
+    void waitEndsWithItsTimeoutOrItsCallAndAtOnceIfItIsHopeless() {
+        connect("other").open().force(LIMIT);
+        var cancelled = connect("client").open();
+        var untilCancelled = cancelled.acquire(MIB, Charge.NO_TIMEOUT);
+        var untilLate = connect("client").open().acquire(MIB, Duration.ofSeconds(1));
+
+        assertThat(connect("client").open().acquire(LIMIT, Charge.NO_TIMEOUT)).isCompletedWithValue(false);
+        cancelled.close();
+        time.runPendingTasks();
+        assertThat(untilCancelled).isCompletedWithValue(false);
+        pass(Duration.ofSeconds(2));
+        assertThat(untilLate).isCompletedWithValue(false);
+        assertThat(budget.usedBytes()).isEqualTo(LIMIT);
+    }
+
+    @Test
+    void clientThatDoesNotReadKeepsItsConnectionWhileNobodyNeedsTheMemory() {
+        unread("suspended", 100 * MIB);
+
+        pass(Duration.ofMinutes(5));
+
+        assertThat(closed).isEmpty();
+    }
+
+    @Test
+    void connectionThatHoldsMostForLongestIsClosedFirst() {
+        unread("oldest but small", MIB);
+        pass(Duration.ofSeconds(5));
+        var victim = unread("large and old", 60 * MIB);
+        pass(Duration.ofSeconds(20));
+        unread("largest but recent", 80 * MIB);
+        pass(PATIENCE);
+
+        var waiting = connect("ordinary").open().acquire(50 * MIB, Charge.NO_TIMEOUT);
+        pass(MemoryBudget.TICK);
+        assertThat(closed).containsExactly("large and old");
+
+        victim.close();
+        time.runPendingTasks();
+        assertThat(waiting).isCompletedWithValue(true);
+    }
+
+    @Test
+    void clientThatReadsIsNotClosedUnlessItNeglectsOneCallForLong() {
+        var reading = unread("reading", 120 * MIB);
+        var unused = connect("ordinary").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
+
+        for (int i = 0; i < 2 * Account.PATIENCE_FOR_ONE_CALL; i++) {
+            reading.account().progress(Account.PROGRESS_BYTES);
+            pass(Duration.ofSeconds(1));
+        }
+        assertThat(closed).isEmpty();
+
+        for (int i = 0; i < Account.PATIENCE_FOR_ONE_CALL; i++) {
+            reading.account().progress(Account.PROGRESS_BYTES);
+            pass(Duration.ofSeconds(1));
+        }
+        assertThat(closed).containsExactly("reading");
+    }
+
+    @Test
+    void connectionThatWaitsForItsOwnUnreadResponsesIsClosedAndNoBystander() {
+        unread("bystander", MIB);
+        var account = connect("suspended");
+        fill(account).forEach(charge -> charge.setSending(true));
+
+        var unused = account.open().acquire(MIB, Charge.NO_TIMEOUT);
+        pass(PATIENCE.multipliedBy(2));
+
+        assertThat(closed).containsExactly("suspended");
+    }
+
+    @Test
+    void overdraftIsTakenBackWithoutPatience() {
+        unread("flooding", MIB).force(2 * LIMIT);
+
+        pass(MemoryBudget.TICK);
+
+        assertThat(closed).containsExactly("flooding");
+    }
+
+    @Test
+    void queuedBytesLeaveRoomForGrantsAndForModestConnections() {
+        for (int i = 0; i < 50; i++) {
+            var call = connect("greedy").open();
+            while (call.queue(MIB)) {}
+            call.queue(-MIB);
+        }
+
+        assertThat(budget.usedBytes()).isBetween(LIMIT / 3, LIMIT / 2);
+        var modest = connect("modest").open();
+        assertThat(modest.queue(2_000)).isTrue();
+        assertThat(modest.tryAcquire(LIMIT / 3)).isTrue();
+    }
+
+    @Test
+    void closedChargeTakesNothingMore() {
+        var charge = unread("client", MIB);
+        charge.close();
+
+        charge.force(MIB);
+        charge.release(MIB);
+        charge.queue(MIB);
+
+        assertThat(charge.tryAcquire(1)).isFalse();
+        assertThat(budget.usedBytes()).isZero();
+    }
+}
