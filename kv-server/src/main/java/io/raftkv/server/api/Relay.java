@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a client on its way through this machine. Each side gets its next message only when the other side is
- * ready for it, and this machine's budget has room for it. Until a machine has accepted the call, the first requests are kept, so that another machine can be
- * asked.
+ * ready for it, and this machine's budget has room for it. Until a machine has accepted the call, the first requests are
+ * kept, so that another machine can be asked.
  *
  * <p>The threads of both connections call it, so it is guarded by its own lock.
  */
@@ -68,6 +69,12 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     private long owedRequests;
 
     private boolean owesResponse;
+
+    /** Whether there is memory for the next response, because it was announced. */
+    private boolean isExpected;
+
+    /** Completes when no response waits here for memory. The status must not pass it. */
+    private CompletableFuture<?> passed = CompletableFuture.completedFuture(null);
 
     /** Prepares a call for the keyspace with this cluster id. */
     Relay(ServerCall<Q, Object> client, Metadata headers, long clusterId, Forwarder.Search search) {
@@ -179,9 +186,9 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         }
     }
 
-    /** Stops reading responses. A window of them can still arrive, which is charged to the client. */
-    private void pause(long atMostBytes) {
-        if (!memory.setRelayed(Math.min(atMostBytes, Forwarder.WINDOW_BYTES))) {
+    /** Stops reading responses. So many bytes of them can still pile up, which are charged to the client. */
+    private void pause(long bytes) {
+        if (!memory.setRelayed(bytes)) {
             endWithoutMemory();
         }
     }
@@ -220,6 +227,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         if (!hasEnded) {
             hasEnded = true;
             cancelReplica();
+            memory.setRelayed(0); // the status may wait for long behind responses that the client does not read
             client.close(status, new Metadata());
         }
     }
@@ -255,10 +263,15 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
                 if (hasEnded) {
                     return;
                 }
-                if (signal == null) {
+                if (signal == null && isExpected) {
+                    isExpected = false;
                     pass(message);
+                } else if (signal == null) {
+                    passed = whenThereIsRoom(message.size(), message.size(), () -> pass(message));
                 } else if (signal.getResponseBytes() != 0) {
-                    expect(Integer.toUnsignedLong(signal.getResponseBytes()));
+                    isExpected = true;
+                    var unused =
+                            whenThereIsRoom(Integer.toUnsignedLong(signal.getResponseBytes()), 0, Relay.this::resume);
                 } else {
                     owedRequests += signal.getRequests();
                     askClient();
@@ -268,30 +281,34 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         }
 
         private void pass(ByteString response) {
-            client.sendMessage(response);
-            if (hasSingleAnswer) {
-                return;
-            }
-            owesResponse = !client.isReady();
-            if (owesResponse) {
-                pause(Long.MAX_VALUE);
-            } else {
-                resume();
+            synchronized (Relay.this) {
+                if (hasEnded) {
+                    return;
+                }
+                client.sendMessage(response);
+                owesResponse = !hasSingleAnswer && !client.isReady();
+                if (owesResponse) {
+                    pause(Forwarder.WINDOW_BYTES);
+                } else {
+                    resume();
+                }
             }
         }
 
-        private void expect(long bytes) {
+        /** Goes on when there is memory for a response, of which {@code arrivedBytes} are here already. */
+        private CompletableFuture<?> whenThereIsRoom(long bytes, long arrivedBytes, Runnable goOn) {
             if (memory.isTooLarge(bytes)) {
                 end(ChargedCall.NO_MEMORY);
-                return;
+                return CompletableFuture.completedFuture(null);
             }
             var room = memory.expect(bytes);
             if (!room.isDone()) {
-                pause(hasSingleAnswer ? bytes : Long.MAX_VALUE);
+                long mayFollow = hasSingleAnswer ? bytes - arrivedBytes : Forwarder.WINDOW_BYTES;
+                pause(arrivedBytes + Math.min(mayFollow, Forwarder.WINDOW_BYTES));
             }
-            var unused = room.thenAccept(isGranted -> {
+            return room.thenAccept(isGranted -> {
                 if (isGranted) {
-                    resume();
+                    goOn.run();
                 } else {
                     endWithoutMemory();
                 }
@@ -300,10 +317,15 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            var verdict = trailers.get(ForwardingService.VERDICT);
+            CompletableFuture<?> lastResponse;
             synchronized (Relay.this) {
                 replica = null;
+                lastResponse = passed;
             }
+            var unused = lastResponse.thenRun(() -> finish(status, trailers.get(ForwardingService.VERDICT)));
+        }
+
+        private void finish(Status status, @Nullable String verdict) {
             if (ForwardingService.DECLINED.equals(verdict)) {
                 tryNextMachine();
             } else if (verdict != null || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {

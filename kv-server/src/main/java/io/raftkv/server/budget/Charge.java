@@ -47,7 +47,7 @@ public final class Charge implements AutoCloseable {
     public boolean tryAcquire(long bytes) {
         synchronized (budget) {
             boolean fits = granted + bytes <= TINY_BYTES
-                    ? bytes <= budget.free()
+                    ? bytes <= budget.ungranted()
                     : budget.mayGrant(account, bytes, account.granted() - granted);
             return grantIf(fits, bytes);
         }
@@ -56,7 +56,7 @@ public final class Charge implements AutoCloseable {
     /** Takes memory if it is free, whatever the connection holds. For bytes that cannot wait, such as a write's response. */
     public boolean tryAcquireBeyondShare(long bytes) {
         synchronized (budget) {
-            boolean fits = budget.mayGrant(account, bytes, 0);
+            boolean fits = budget.mayGrant(account, bytes, 0) || budget.mayDipIntoReserve(bytes);
             if (!fits) {
                 budget.noteRefusal();
             }

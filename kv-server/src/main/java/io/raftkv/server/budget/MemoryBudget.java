@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>A byte is <em>granted</em> if the server could wait for it: a request that it lets a client send, or a response. It
  * is <em>queued</em> if it has arrived unasked: an open call, or the first window of a request that is not granted yet.
  * Queued bytes are limited to five eighths of the budget, so there is always room for the grants that end them.
+ * They can overdraw a budget that is granted already; then stalled connections are closed without patience.
  *
  * <p>The less is free, the less a connection may hold (the dynamic threshold of Choudhury and Hahne), so greedy clients
  * never get everything:
@@ -160,7 +161,12 @@ public final class MemoryBudget implements AutoCloseable {
 
     // The rules. The caller holds the lock.
 
-    long free() {
+    /** What small calls may take. Bytes that arrive unasked when the budget is full must not take the reserve from them. */
+    long ungranted() {
+        return limit - granted;
+    }
+
+    private long free() {
         return limit - granted - queued;
     }
 
@@ -175,11 +181,16 @@ public final class MemoryBudget implements AutoCloseable {
      * @param besides what it has been granted for other calls
      */
     boolean mayGrant(Account account, long bytes, long besides) {
-        long free = free() - bytes;
         if (account.granted() + bytes <= MODEST_BYTES) {
-            return free >= 0;
+            return bytes <= ungranted();
         }
-        return free >= limit / RESERVE_FRACTION && (besides <= MODEST_BYTES || 2 * besides <= limit / 2 - granted);
+        return free() - bytes >= limit / RESERVE_FRACTION
+                && (besides <= MODEST_BYTES || 2 * besides <= limit / 2 - granted);
+    }
+
+    /** Half of the reserve is also for small responses that cannot wait, whatever their connection holds. */
+    boolean mayDipIntoReserve(long bytes) {
+        return bytes <= MODEST_BYTES && ungranted() - bytes >= limit / RESERVE_FRACTION / 2;
     }
 
     /** Whether an account may keep what it has queued. */
@@ -283,9 +294,16 @@ public final class MemoryBudget implements AutoCloseable {
     private List<Account> victims(long now) {
         record Stalled(Account account, long bytes, double byteNanos) {}
         var stalled = new ArrayList<Stalled>();
+        // A busy event loop needs some time to close a connection.
+        long returning = accounts.stream()
+                .filter(Account::isEvicted)
+                .mapToLong(Account::held)
+                .sum();
+        boolean isUrgent = isOverdrawnBy(returning);
         for (var account : accounts) {
             long nanos = account.stalledNanos(now);
-            if (!account.isEvicted() && (account.hasExhaustedPatience(now) || (isOverdrawn() && nanos > 0))) {
+            boolean losesPatience = isUrgent && nanos > 0 && account.held() > MODEST_BYTES;
+            if (!account.isEvicted() && (account.hasExhaustedPatience(now) || losesPatience)) {
                 stalled.add(new Stalled(account, account.held(), (double) account.held() * nanos));
             }
         }
@@ -309,7 +327,11 @@ public final class MemoryBudget implements AutoCloseable {
 
     /** Bytes that could not be refused have exceeded the budget by far, so there is no time for patience. */
     private boolean isOverdrawn() {
-        return granted + queued > limit + limit / 8;
+        return isOverdrawnBy(0);
+    }
+
+    private boolean isOverdrawnBy(long moreBytes) {
+        return granted + queued > limit + limit / 8 + moreBytes;
     }
 
     private void logEviction(String facts) {

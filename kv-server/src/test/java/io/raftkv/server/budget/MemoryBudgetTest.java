@@ -90,9 +90,9 @@ class MemoryBudgetTest {
         var calls = fill(account);
         var large = account.open().acquire(170 * MIB, Charge.NO_TIMEOUT);
         var small = account.open().acquire(10_000, Charge.NO_TIMEOUT);
-        assertThat(account.open().tryAcquire(Charge.TINY_BYTES))
-                .as("a keep-alive")
-                .isTrue();
+        try (var keepAlive = account.open()) {
+            assertThat(keepAlive.tryAcquire(Charge.TINY_BYTES)).isTrue();
+        }
         pass(Duration.ofMinutes(1));
         assertThat(List.of(large, small)).noneMatch(CompletableFuture::isDone);
 
@@ -187,6 +187,27 @@ class MemoryBudgetTest {
         pass(MemoryBudget.TICK);
 
         assertThat(closed).containsExactly("flooding");
+    }
+
+    @Test
+    void overdraftClosesNoSmallConnectionAndNoMoreThanItNeeds() {
+        unread("ordinary", 3_000);
+        unread("medium", MIB);
+        unread("flooding", MIB).force(2 * LIMIT);
+
+        pass(PATIENCE.dividedBy(2));
+
+        assertThat(closed).containsExactly("flooding");
+    }
+
+    @Test
+    void bytesThatArriveWhenTheBudgetIsFullDoNotTakeTheReserve() {
+        assertThat(connect("large").open().tryAcquire(LIMIT - LIMIT / 16)).isTrue();
+        assertThat(connect("greedy").open().queue(LIMIT / 8)).isTrue();
+
+        assertThat(connect("modest").open().tryAcquire(MemoryBudget.MODEST_BYTES))
+                .isTrue();
+        assertThat(connect("medium").open().tryAcquire(MIB)).isFalse();
     }
 
     @Test
