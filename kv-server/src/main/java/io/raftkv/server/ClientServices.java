@@ -90,7 +90,7 @@ final class ClientServices {
     }
 
     private Stream<BindableService> aboutTheData() {
-        var sessions = new SessionService(replica.requests(), level);
+        var sessions = new SessionService(level);
         var watches = watches();
         var leases = leases();
         var waiting = new Waiting(new Line(replica.requests(), watches), leases);

@@ -60,7 +60,7 @@ final class GrpcServices {
         var passwords = new PasswordWorker(new Passwords(BCRYPT_COST, random), Runnable::run);
         var logins = new Logins(replicated, store, passwords, Tokens.of(TOKENS), random);
         var authentication = new Authentication(replicated, store, logins, CommonNames.IGNORED, AuthCopy.NONE);
-        var sessions = new SessionService(replicated, level, random);
+        var sessions = new SessionService(level, random);
         var directory = new MemberDirectory(node, replicated, Map.of(), timer);
         var changes = new MemberChanges(
                 node,

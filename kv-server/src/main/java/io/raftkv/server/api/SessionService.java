@@ -33,19 +33,17 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
             Metadata.Key.of("raftkv-session", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<@Nullable WriteOfSession> CURRENT = Context.key("raftkv-session");
 
-    private final ReplicatedStore store;
     private final CommonLevel level;
     private final RandomGenerator random;
 
     /** Serves the sessions of this member's cluster. */
-    public SessionService(ReplicatedStore store, CommonLevel level) {
-        this(store, level, new SecureRandom());
+    public SessionService(CommonLevel level) {
+        this(level, new SecureRandom());
     }
 
     /** The same with a source for the ids of sessions, which must be thread-safe. */
-    public SessionService(ReplicatedStore store, CommonLevel level, RandomGenerator random) {
+    public SessionService(CommonLevel level, RandomGenerator random) {
         this.random = random;
-        this.store = store;
         this.level = level;
     }
 
