@@ -37,6 +37,9 @@ public final class Account {
     // Guarded by the budget's lock.
     private final Set<Charge> charges = new HashSet<>();
 
+    /** The calls that hold memory and need more. They go first, because only their end returns what they hold. */
+    private final Queue<Waiter> begun = new ArrayDeque<>(0);
+
     /** Small calls pass large ones, so that a bulk load does not delay the rest of its program. */
     private final Queue<Waiter> small = new ArrayDeque<>(0);
 
@@ -106,30 +109,41 @@ public final class Account {
     }
 
     void await(Waiter waiter) {
-        (waiter.bytes() <= MemoryBudget.MODEST_BYTES ? small : large).add(waiter);
+        boolean hasBegun = waiter.charge().grantedBytes() > Charge.TINY_BYTES;
+        (hasBegun ? begun : waiter.bytes() <= MemoryBudget.MODEST_BYTES ? small : large).add(waiter);
         budget.await(this);
+        if (hasBegun) {
+            budget.grantSoon();
+        }
     }
 
     /** Whether a call waits for memory. */
     boolean isHeldBack() {
-        return next(small) != null || next(large) != null;
+        return next(begun) != null || next(small) != null || next(large) != null;
     }
 
     /** Whether a call would have to wait even if this connection held nothing else. */
     boolean waitsForOthers() {
-        return Stream.of(small, large)
+        return Stream.of(begun, small, large)
                 .map(Account::next)
                 .anyMatch(waiter -> waiter != null && !budget.mayGrant(this, waiter.bytes(), 0));
     }
 
     /** Grants memory to the next call if it fits, and adds the action that tells it. */
     boolean grantNext(List<Runnable> answers) {
-        return grantNext(small, answers) || grantNext(large, answers);
+        return grantNext(begun, answers) || grantNext(small, answers) || grantNext(large, answers);
     }
 
-    private static boolean grantNext(Queue<Waiter> line, List<Runnable> answers) {
+    private boolean grantNext(Queue<Waiter> line, List<Runnable> answers) {
         var waiter = next(line);
-        if (waiter == null || !waiter.charge().tryAcquire(waiter.bytes())) {
+        if (waiter == null) {
+            return false;
+        }
+        // If what waiting calls hold counted against the share, they could all wait for each other.
+        long exempt = waiter.equals(begun.peek())
+                ? begun.stream().mapToLong(each -> each.charge().grantedBytes()).sum()
+                : waiter.charge().grantedBytes();
+        if (!waiter.charge().tryAcquireBesides(waiter.bytes(), granted - exempt)) {
             return false;
         }
         line.remove();
@@ -146,7 +160,7 @@ public final class Account {
 
     /** Adds the actions that refuse the calls which have waited too long. Forgets those that have ended. */
     void expire(long now, List<Runnable> answers) {
-        for (var line : List.of(small, large)) {
+        for (var line : List.of(begun, small, large)) {
             line.removeIf(waiter -> {
                 boolean isLate = now - waiter.since() >= waiter.maxNanos();
                 if (isLate) {

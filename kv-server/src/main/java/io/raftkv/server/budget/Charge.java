@@ -46,11 +46,15 @@ public final class Charge implements AutoCloseable {
     /** Takes memory if it is within the share of the connection. */
     public boolean tryAcquire(long bytes) {
         synchronized (budget) {
-            boolean fits = granted + bytes <= TINY_BYTES
-                    ? bytes <= budget.ungranted()
-                    : budget.mayGrant(account, bytes, account.granted() - granted);
-            return grantIf(fits, bytes);
+            return tryAcquireBesides(bytes, account.granted() - granted);
         }
+    }
+
+    /** The caller holds the budget's lock, and says how much of the connection's other memory counts against its share. */
+    boolean tryAcquireBesides(long bytes, long besides) {
+        return grantIf(
+                granted + bytes <= TINY_BYTES ? bytes <= budget.ungranted() : budget.mayGrant(account, bytes, besides),
+                bytes);
     }
 
     /** Takes memory if it is free, whatever the connection holds. For bytes that cannot wait, such as a write's response. */
@@ -113,6 +117,13 @@ public final class Charge implements AutoCloseable {
         }
     }
 
+    /** Whether this call could get so much in addition on an idle server. */
+    public boolean couldEverGet(long bytes) {
+        synchronized (budget) {
+            return granted + bytes <= budget.outsideReserve() - queued;
+        }
+    }
+
     /** See {@link MemoryBudget#maxResponseBytes}. */
     public long maxResponseBytes() {
         return budget.maxResponseBytes();
@@ -160,6 +171,11 @@ public final class Charge implements AutoCloseable {
         receivingSince = since(isReceiving, receivingSince);
     }
 
+    /** After the delay, the call counts as stalled: it keeps a large request while it waits for other clients. */
+    public void stallAfter(Duration delay) {
+        receivingSince = budget.now() + delay.toNanos();
+    }
+
     /** Notes whether the server waits for the client to read. */
     public void setSending(boolean isSending) {
         sendingSince = since(isSending, sendingSince);
@@ -172,7 +188,7 @@ public final class Charge implements AutoCloseable {
     long waitedForClient(long now) {
         long receiving = receivingSince;
         long sending = sendingSince;
-        return Math.max(receiving == NEVER ? 0 : now - receiving, sending == NEVER ? 0 : now - sending);
+        return Math.max(receiving == NEVER ? 0 : now - receiving, sending == NEVER ? 0 : Math.max(0, now - sending));
     }
 
     /** Runs a short task on the budget's thread after a delay, unless the result is cancelled or the server stops. */

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * Limits all bytes that clients make a server hold. Thread-safe; its lock also guards its accounts and their charges.
  *
  * <p>A byte is <em>granted</em> if the server could wait for it: a request that it lets a client send, or a response. It
- * is <em>queued</em> if it has arrived unasked: an open call, or the first window of a request that is not granted yet.
+ * is <em>queued</em> if it has arrived unasked: an open call, the first window of a request that is not granted yet,
+ * or that of a paused response from another machine.
  * Queued bytes are limited to five eighths of the budget, so there is always room for the grants that end them.
  * They can overdraw a budget that is granted already; then stalled connections are closed without patience.
  *
@@ -55,7 +56,7 @@ public final class MemoryBudget implements AutoCloseable {
     /** The interval at which stalled connections are looked for while memory is short. */
     static final Duration TICK = Duration.ofMillis(250);
 
-    /** The same for queued bytes: some calls, and the first windows of a few large messages. */
+    /** A connection that has queued no more is refused last: some calls, and the first windows of a few large messages. */
     private static final long MODEST_QUEUE_BYTES = 384 << 10;
 
     private static final int RESERVE_FRACTION = 16;
@@ -172,7 +173,11 @@ public final class MemoryBudget implements AutoCloseable {
 
     /** The most that one call could get if all grants ended. */
     long obtainable() {
-        return limit - limit / RESERVE_FRACTION - queued;
+        return outsideReserve() - queued;
+    }
+
+    long outsideReserve() {
+        return limit - limit / RESERVE_FRACTION;
     }
 
     /**
@@ -193,7 +198,10 @@ public final class MemoryBudget implements AutoCloseable {
         return bytes <= MODEST_BYTES && ungranted() - bytes >= limit / RESERVE_FRACTION / 2;
     }
 
-    /** Whether an account may keep what it has queued. */
+    /**
+     * Whether an account may keep what it has queued. One that is not modest may have twice what is left of seven
+     * sixteenths of the budget. So a single one gets two thirds of that part, and all together never fill it.
+     */
     boolean mayQueue(Account account) {
         return account.queued() <= MODEST_QUEUE_BYTES
                 ? queued <= limit / 8 * 5
@@ -205,12 +213,18 @@ public final class MemoryBudget implements AutoCloseable {
     void count(long moreGranted, long moreQueued) {
         granted += moreGranted;
         queued += moreQueued;
-        if ((moreGranted < 0 || moreQueued < 0) && !waiting.isEmpty() && !isGrantDue) {
-            isGrantDue = true;
-            later(Duration.ZERO, this::grantWaiting);
+        if (moreGranted < 0 || moreQueued < 0) {
+            grantSoon();
         }
         if (isOverdrawn()) {
             watch();
+        }
+    }
+
+    void grantSoon() {
+        if (!waiting.isEmpty() && !isGrantDue) {
+            isGrantDue = true;
+            later(Duration.ZERO, this::grantWaiting);
         }
     }
 

@@ -14,80 +14,94 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets large proposals wait for earlier ones. A leader refuses every proposal while too much is uncommitted, so a client
  * that sends many large ones would otherwise make the writes of all others fail. The waiting ones are charged to their
- * clients' connections. Thread-safe.
+ * clients' connections. Proposals of medium size have their own line, so that they do not wait for a bulk load. Thread-safe.
  */
 final class ProposalWindow {
 
     /** Smaller proposals never wait. The limit on their number bounds them. */
-    static final int LARGE_BYTES = 2 << 10;
+    static final int MEDIUM_BYTES = 2 << 10;
+
+    static final int LARGE_BYTES = 64 << 10;
 
     private record Waiter(int bytes, CompletableFuture<Void> turn) {}
 
-    private final long maxBytes;
-    private final Queue<Waiter> waiting = new ArrayDeque<>();
-    private long bytesInFlight;
+    private final Line medium;
+    private final Line large;
 
-    /** A single proposal may be larger than {@code maxBytes}. */
+    /** A single proposal may be larger than {@code maxBytes}. Those of medium size get a quarter more. */
     ProposalWindow(long maxBytes) {
-        this.maxBytes = maxBytes;
+        this.medium = new Line(maxBytes / 4);
+        this.large = new Line(maxBytes);
     }
 
     /** Makes a proposal of this size when it is its turn. */
     <T> CompletableFuture<T> propose(int bytes, Supplier<CompletableFuture<T>> proposal) {
-        if (bytes < LARGE_BYTES) {
-            return proposal.get();
-        }
-        var turn = new CompletableFuture<Void>();
-        var outcome = turn.thenCompose(now -> make(bytes, proposal));
-        synchronized (this) {
-            waiting.add(new Waiter(bytes, turn));
-        }
-        admit();
-        return outcome;
+        return bytes < MEDIUM_BYTES ? proposal.get() : (bytes < LARGE_BYTES ? medium : large).propose(bytes, proposal);
     }
 
-    private <T> CompletableFuture<T> make(int bytes, Supplier<CompletableFuture<T>> proposal) {
-        CompletableFuture<T> made;
-        try {
-            made = proposal.get();
-        } catch (RuntimeException invalid) {
-            made = CompletableFuture.failedFuture(invalid);
-        }
-        return made.whenComplete((result, failure) -> finish(bytes, failure));
-    }
+    private static final class Line {
+        private final long maxBytes;
+        private final Queue<Waiter> waiting = new ArrayDeque<>();
+        private long bytesInFlight;
 
-    /** Without a leader, each window would wait for its own timeout. So one failure refuses all that wait. */
-    private void finish(int bytes, @Nullable Throwable failure) {
-        List<Waiter> refused = List.of();
-        synchronized (this) {
-            bytesInFlight -= bytes;
-            if (failure != null) {
-                refused = List.copyOf(waiting);
-                waiting.clear();
+        Line(long maxBytes) {
+            this.maxBytes = maxBytes;
+        }
+
+        <T> CompletableFuture<T> propose(int bytes, Supplier<CompletableFuture<T>> proposal) {
+            var turn = new CompletableFuture<Void>();
+            var outcome = turn.thenCompose(now -> make(bytes, proposal));
+            synchronized (this) {
+                waiting.add(new Waiter(bytes, turn));
+            }
+            admit();
+            return outcome;
+        }
+
+        private <T> CompletableFuture<T> make(int bytes, Supplier<CompletableFuture<T>> proposal) {
+            CompletableFuture<T> made;
+            try {
+                made = proposal.get();
+            } catch (RuntimeException invalid) {
+                made = CompletableFuture.failedFuture(invalid);
+            }
+            return made.whenComplete((result, failure) -> finish(bytes, failure));
+        }
+
+        /** Without a leader, each window would wait for its own timeout. So one failure refuses all that wait. */
+        private void finish(int bytes, @Nullable Throwable failure) {
+            List<Waiter> refused = List.of();
+            synchronized (this) {
+                bytesInFlight -= bytes;
+                if (failure != null) {
+                    refused = List.copyOf(waiting);
+                    waiting.clear();
+                }
+            }
+            if (failure == null) {
+                admit();
+                return;
+            }
+            var cause = RaftNode.causeOf(failure);
+            boolean isAlsoTrueOfThem =
+                    cause instanceof RaftException.NoLeader || cause instanceof RaftException.DiskFull;
+            refused.forEach(waiter -> waiter.turn()
+                    .completeExceptionally(isAlsoTrueOfThem ? cause : new KvException(KvError.TOO_MANY_REQUESTS)));
+        }
+
+        private void admit() {
+            for (var next = takeNext(); next != null; next = takeNext()) {
+                next.turn().complete(null);
             }
         }
-        if (failure == null) {
-            admit();
-            return;
-        }
-        var cause = RaftNode.causeOf(failure);
-        boolean isAlsoTrueOfThem = cause instanceof RaftException.NoLeader || cause instanceof RaftException.DiskFull;
-        refused.forEach(waiter -> waiter.turn()
-                .completeExceptionally(isAlsoTrueOfThem ? cause : new KvException(KvError.TOO_MANY_REQUESTS)));
-    }
 
-    private void admit() {
-        for (var next = takeNext(); next != null; next = takeNext()) {
-            next.turn().complete(null);
+        private synchronized @Nullable Waiter takeNext() {
+            var next = waiting.peek();
+            if (next == null || (bytesInFlight > 0 && bytesInFlight + next.bytes() > maxBytes)) {
+                return null;
+            }
+            bytesInFlight += next.bytes();
+            return waiting.remove();
         }
-    }
-
-    private synchronized @Nullable Waiter takeNext() {
-        var next = waiting.peek();
-        if (next == null || (bytesInFlight > 0 && bytesInFlight + next.bytes() > maxBytes)) {
-            return null;
-        }
-        bytesInFlight += next.bytes();
-        return waiting.remove();
     }
 }

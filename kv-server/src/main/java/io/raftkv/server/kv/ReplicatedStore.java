@@ -395,7 +395,8 @@ public final class ReplicatedStore {
             return quota.refuse();
         }
         var times = RequestTimes.ofProposal(node);
-        return window.propose(command.size(), () -> node.propose(command.asReadOnlyByteBuffer(), times))
+        int weight = request.hasRenewLeases() ? 0 : command.size(); // leases would expire while their renewal waits
+        return window.propose(weight, () -> node.propose(command.asReadOnlyByteBuffer(), times))
                 .thenCompose(result -> answer(result, responseType, room));
     }
 

@@ -10,6 +10,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -29,6 +30,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.server.LoggedLines;
+import io.raftkv.server.api.flow.RequestGate;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.mvcc.AnswerRoom;
@@ -317,6 +319,44 @@ class ChargedCallsTest {
 
         assertThat(response.getKvs(0).getValue().size()).isEqualTo(LIMIT / 3);
         assertThat(ports.connections()).isLessThan(4);
+    }
+
+    @Test
+    void callsThatNeverSendTheirRequestAreClosedWhenTheirMemoryIsNeeded() {
+        var silent = connect();
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("padding", Metadata.ASCII_STRING_MARSHALLER), "x".repeat(4_000));
+        for (int i = 0; i < 900; i++) {
+            var call = silent.newCall(
+                    KVGrpc.getPutMethod().toBuilder()
+                            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                            .build(),
+                    CallOptions.DEFAULT);
+            var copy = new Metadata();
+            copy.merge(headers);
+            call.start(new ClientCall.Listener<>() {}, copy);
+        }
+        await().until(() -> budget.usedBytes() > 900 * 5_000);
+
+        holdsPuts = true;
+        for (int i = 0; i < 14; i++) {
+            var unused = KVGrpc.newFutureStub(connect()).put(LARGE_PUT);
+        }
+
+        await().until(() -> heldPuts.size() == 14);
+    }
+
+    @Test
+    void emptyRequestsThatWaitAreChargedForTheirRecords() {
+        try (var charge = budget.open("client", Duration.ZERO, () -> {}).open()) {
+            var gate = new RequestGate(charge, Runnable::run, () -> true, RequestGate.Source.ANNOUNCED);
+            for (int i = 0; i < 1_000; i++) {
+                gate.announce(5, 0);
+            }
+            gate.receive(5_000);
+
+            assertThat(budget.usedBytes()).isGreaterThan(40_000);
+        }
     }
 
     @Test

@@ -108,6 +108,51 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void callsThatHoldTheShareAndAllNeedMoreDoNotWaitForEachOther() {
+        var account = connect("greedy");
+        var calls = fill(account);
+        var newcomer = account.open().acquire(MIB, Charge.NO_TIMEOUT);
+
+        var responses = calls.stream()
+                .map(call -> call.acquire(4 * MIB, Charge.NO_TIMEOUT))
+                .toList();
+        time.runPendingTasks();
+        assertThat(responses.getFirst()).isCompletedWithValue(true);
+        assertThat(responses.getLast()).isNotDone();
+        assertThat(newcomer).isNotDone();
+
+        for (int i = 0; i < calls.size(); i++) {
+            assertThat(responses.get(i)).isCompletedWithValue(true);
+            calls.get(i).close();
+            time.runPendingTasks();
+        }
+        assertThat(newcomer).isCompletedWithValue(true);
+    }
+
+    @Test
+    void largeRequestThatWaitsForeverIsTakenBackWhenItsMemoryIsNeeded() {
+        var campaign = connect("candidate").open();
+        assertThat(campaign.tryAcquire(120 * MIB)).isTrue();
+        campaign.stallAfter(Duration.ofSeconds(30));
+        var unused = connect("ordinary").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
+
+        pass(Duration.ofSeconds(30));
+        assertThat(closed).isEmpty();
+        pass(PATIENCE);
+        assertThat(closed).containsExactly("candidate");
+    }
+
+    @Test
+    void requestThatLacksRoomOnlyBecauseOfOthersCouldBeServedLater() {
+        connect("greedy").open().queue(LIMIT / 2);
+        var call = connect("client").open();
+
+        assertThat(call.acquire(LIMIT / 2, Charge.NO_TIMEOUT)).isCompletedWithValue(false);
+        assertThat(call.couldEverGet(LIMIT / 2)).isTrue();
+        assertThat(call.couldEverGet(LIMIT)).isFalse();
+    }
+
+    @Test
     void waitEndsWithItsTimeoutOrItsCallAndAtOnceIfItIsHopeless() {
         connect("other").open().force(LIMIT);
         var cancelled = connect("client").open();

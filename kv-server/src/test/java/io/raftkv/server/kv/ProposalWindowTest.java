@@ -26,7 +26,7 @@ class ProposalWindowTest {
     void largeProposalWaitsForRoomAndASmallOneDoesNot() {
         var first = propose(3 * LARGE);
         var second = propose(LARGE);
-        var small = propose(LARGE - 1);
+        var small = propose(ProposalWindow.MEDIUM_BYTES - 1);
         assertThat(proposed).hasSize(2);
         proposed.getLast().complete("small");
 
@@ -34,6 +34,21 @@ class ProposalWindowTest {
         proposed.getLast().complete("second");
 
         assertThat(List.of(first.join(), second.join(), small.join())).containsExactly("first", "second", "small");
+    }
+
+    @Test
+    void proposalsOfMediumSizeWaitOnlyForEachOther() {
+        var unused = propose(3 * LARGE);
+        unused = propose(LARGE);
+
+        var medium = propose(LARGE / 2);
+        var next = propose(LARGE / 2);
+        assertThat(proposed).hasSize(2);
+        proposed.getFirst().completeExceptionally(new IllegalStateException("the outcome is unknown"));
+        proposed.getLast().complete("medium");
+        proposed.getLast().complete("next");
+
+        assertThat(List.of(medium.join(), next.join())).containsExactly("medium", "next");
     }
 
     @Test

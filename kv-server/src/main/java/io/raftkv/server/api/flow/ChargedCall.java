@@ -30,8 +30,8 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /** The text must not say that nothing was executed. */
     public static final Status NO_MEMORY = Status.RESOURCE_EXHAUSTED.withDescription(
-            "etcdserver: no memory for the response, which may be too large; read less at a time, with a limit. A write"
-                    + " was executed");
+            "etcdserver: no memory for the response, which may be too large; read less at a time, with a limit. If the"
+                    + " request was a write, it was executed");
 
     /** Clients resume a stream after this. */
     public static final Status NO_MEMORY_FOR_STREAM = Status.UNAVAILABLE.withDescription(
@@ -47,6 +47,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /** Smaller requests are bounded by the limit on their number, even after their clients have given up. */
     private static final int LARGE_REQUEST_BYTES = 4 << 10;
+
+    /** A request that needs more must not keep it for good while memory is short. */
+    private static final int HOARDED_BYTES = 64 << 10;
 
     /** Longer than any request waits for a leader. */
     private static final Duration LONGEST_WORK = Duration.ofSeconds(30);
@@ -221,7 +224,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
         if (!isClosed) {
             isClosed = true;
-            charge.setSending(endOfWork == null);
+            charge.setSending(endOfWork == null); // the client still has to read the status, unless it has left
             super.close(status, trailers);
         }
     }
@@ -252,6 +255,10 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             if (!isRefused) {
                 synchronized (ChargedCall.this) {
                     isWorking = getMethodDescriptor().getType().clientSendsOneMessage();
+                }
+                gate.complete();
+                if (getMethodDescriptor().getType().clientSendsOneMessage() && charge.grantedBytes() > HOARDED_BYTES) {
+                    charge.stallAfter(LONGEST_WORK); // such as a campaign, which may wait forever
                 }
                 inContext(Listener::onHalfClose);
             }

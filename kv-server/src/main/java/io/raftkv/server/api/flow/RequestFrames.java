@@ -31,6 +31,9 @@ public final class RequestFrames extends Http2FrameListenerDecorator {
     /** A byte that says whether a message is compressed, and its size. */
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
+    /** Deflate needs at least two bits for 258 bytes. */
+    private static final int MAX_GZIP_RATIO = 1032;
+
     /** The connection whose headers are being passed on. gRPC has no other way from a stream to its call. */
     private static final FastThreadLocal<@Nullable RequestFrames> OPENING = new FastThreadLocal<>();
 
@@ -142,7 +145,8 @@ public final class RequestFrames extends Http2FrameListenerDecorator {
         private void announce() {
             boolean isCompressed = prefix >>> Integer.SIZE != 0;
             long size = Integer.toUnsignedLong((int) prefix);
-            gate.announce(PREFIX_BYTES + size, size > maxMessageBytes ? 0 : isCompressed ? maxMessageBytes : size);
+            long most = isCompressed ? Math.min(size * MAX_GZIP_RATIO, maxMessageBytes) : size;
+            gate.announce(PREFIX_BYTES + size, size > maxMessageBytes ? 0 : most);
             missingBytes = size;
             prefix = 0;
             prefixBytes = 0;

@@ -23,11 +23,14 @@ public final class RequestGate {
     /** A request is on the heap twice: parsed, and as its log entry. */
     public static final int WEIGHT = 2;
 
-    /** For a request that no amount of waiting makes room for. */
+    /** For a request that does not fit even on an idle server. */
     public static final Status TOO_LARGE = Status.INVALID_ARGUMENT.withDescription(KvError.REQUEST_TOO_LARGE.text());
 
     /** So much is counted without asking, when a parsed request turns out to be larger than its encoding. */
     private static final int SURPLUS_BYTES = 16 << 10;
+
+    /** The record of a request that waits. An empty request needs far more for it than on the wire. */
+    private static final int RECORD_BYTES = 48;
 
     /** How the gate learns about requests. */
     public enum Source {
@@ -70,6 +73,8 @@ public final class RequestGate {
     /** Until the call has started, and while a request waits for memory. */
     private boolean isPaused = true;
 
+    private boolean hasRequest;
+    private boolean isComplete;
     private boolean isClosed;
 
     /**
@@ -83,6 +88,11 @@ public final class RequestGate {
         this.thread = thread;
         this.isOnThread = isOnThread;
         this.source = source;
+    }
+
+    /** The refusal for a request that could not wait for so much memory. A client repeats it only if that may help. */
+    public static Status refusalOf(Charge charge, long cost) {
+        return charge.couldEverGet(cost) ? ChargedCall.TOO_MANY_REQUESTS : TOO_LARGE;
     }
 
     Charge charge() {
@@ -102,6 +112,12 @@ public final class RequestGate {
     void open() {
         isPaused = false;
         admit();
+    }
+
+    /** The service has all requests, so the call no longer waits for its client to send. */
+    void complete() {
+        isComplete = true;
+        charge.setReceiving(false);
     }
 
     /** Admits nothing more. */
@@ -141,13 +157,16 @@ public final class RequestGate {
      */
     public void announce(long wireBytes, long size) {
         if (!isClosed) {
+            hasRequest = true;
             announced.add(new Announced(wireBytes, WEIGHT * size));
         }
     }
 
     /** The transport is about to get so many bytes. */
     public void receive(long bytes) {
-        if (balance < 0) {
+        if (balance < 0
+                || (!announced.isEmpty()
+                        && balance + bytes < announced.element().wireBytes())) {
             charge.account().progress(bytes);
         }
         balance += bytes;
@@ -173,8 +192,11 @@ public final class RequestGate {
                 }));
             }
         }
-        charge.setReceiving(balance < 0 && !isClosed);
-        long more = Math.max(0, balance) - queuedBytes;
+        boolean lacksItsRequest = source == Source.ANNOUNCED && !isStream && !hasRequest;
+        if (!isComplete) {
+            charge.setReceiving((balance < 0 || lacksItsRequest) && !isClosed);
+        }
+        long more = Math.max(0, balance) + (long) RECORD_BYTES * announced.size() - queuedBytes;
         queuedBytes += more;
         if (more != 0 && !charge.queue(more) && !isClosed) {
             refuse.accept(ChargedCall.TOO_MANY_REQUESTS);
@@ -187,7 +209,7 @@ public final class RequestGate {
             return;
         }
         if (!isGranted) {
-            refuse.accept(TOO_LARGE);
+            refuse.accept(refusalOf(charge, announced.element().cost()));
             return;
         }
         var next = announced.remove();

@@ -142,7 +142,9 @@ public final class ResponseMemory {
     /** Waits for the memory of a response that another machine has announced. Completes with false if there is none. */
     public CompletableFuture<Boolean> expect(long bytes) {
         long cost = costOf(bytes);
-
+        if (cost <= SMALL_BYTES) {
+            return CompletableFuture.completedFuture(true);
+        }
         return hold(cost).thenApply(isGranted -> {
             addExpected(isGranted ? cost : 0);
             return isGranted;

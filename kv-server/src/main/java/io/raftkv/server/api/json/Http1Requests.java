@@ -43,6 +43,18 @@ final class Http1Requests extends ChannelDuplexHandler {
         this.account = account;
     }
 
+    /** Closes a connection whose client is silent, unless the server itself has stopped reading. */
+    static ReadTimeoutHandler readTimeout(int seconds) {
+        return new ReadTimeoutHandler(seconds) {
+            @Override
+            protected void readTimedOut(ChannelHandlerContext context) throws Exception {
+                if (context.channel().config().isAutoRead()) {
+                    super.readTimedOut(context);
+                }
+            }
+        };
+    }
+
     /**
      * Discards a request that arrives before the previous one is answered, and closes the connection after that answer.
      * HTTP allows clients to send requests early, but they must repeat those without an answer.
@@ -87,7 +99,7 @@ final class Http1Requests extends ChannelDuplexHandler {
         } else if (context.channel().isActive()) {
             context.channel().config().setAutoRead(true);
             if (context.pipeline().get(ReadTimeoutHandler.class) == null) {
-                context.pipeline().addBefore(context.name(), null, new ReadTimeoutHandler(IDLE_SECONDS));
+                context.pipeline().addBefore(context.name(), null, readTimeout(IDLE_SECONDS));
             }
         }
     }

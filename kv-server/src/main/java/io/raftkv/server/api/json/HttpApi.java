@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.HttpConversionUtil;
-import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftkv.raft.http2.ServerStreams;
 import io.raftkv.server.budget.Account;
 import io.raftkv.server.observe.HttpConnection;
@@ -32,7 +31,7 @@ public record HttpApi(HttpEndpoints pages, @Nullable JsonMethods methods, int ma
     /** The handlers for a connection with HTTP/1.1, in order. */
     public List<ChannelHandler> http1(Account account) {
         return List.of(
-                new ReadTimeoutHandler(HttpConnection.READ_TIMEOUT_SECONDS),
+                Http1Requests.readTimeout(HttpConnection.READ_TIMEOUT_SECONDS),
                 new HttpServerCodec(),
                 new Http1Requests(this, account));
     }

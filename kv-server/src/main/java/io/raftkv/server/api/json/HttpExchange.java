@@ -153,7 +153,7 @@ final class HttpExchange implements ServerStreams.Request {
             return;
         }
         if (!isGranted) {
-            refuse(RequestGate.TOO_LARGE);
+            refuse(RequestGate.refusalOf(charge, grantedBytes));
             return;
         }
         state = State.GRANTED;
