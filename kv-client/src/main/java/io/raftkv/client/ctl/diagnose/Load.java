@@ -85,12 +85,15 @@ record Load(Facts facts, long maxClientRate, Consumer<Finding> findings) {
                     facts.name(server) + " has just refused " + (long) refused + " requests because of its limits",
                     "slow down the busiest clients, or raise the limit that its log names"));
         }
-        double closed = server.recent().value("raftkv_client_evictions_total");
+        long closed = (long) server.metrics().value("raftkv_client_evictions_total");
         if (closed > 0) {
+            long lately = (long) server.recent().value("raftkv_client_evictions_total");
+            long count = lately > 0 ? lately : closed;
             findings.accept(new Finding(
-                    Problem.OVERLOAD,
-                    facts.name(server) + " has just closed " + (long) closed
-                            + " connections of clients that did not read",
+                    lately > 0 ? Problem.OVERLOAD : Problem.LOAD,
+                    facts.name(server) + (lately > 0 ? " has just closed " : " has, since it started, closed ")
+                            + (count == 1 ? "the connection of a client" : count + " connections of clients")
+                            + " that did not read",
                     "look for 'closed the connection of a client' in its log, which names them; if they are healthy, give"
                             + " the member a larger heap"));
         }

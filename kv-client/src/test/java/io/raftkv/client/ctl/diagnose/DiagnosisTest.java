@@ -181,6 +181,14 @@ class DiagnosisTest {
     }
 
     @Test
+    void clientThatWasDisconnectedEarlierIsANote() {
+        a.earlierMetrics = "raftkv_client_evictions_total 1";
+        a.metrics = a.earlierMetrics;
+
+        assertOnly(Problem.LOAD, "since it started, closed the connection of a client");
+    }
+
+    @Test
     void anExpiredCertificateComesBeforeTheSilenceThatItCauses() {
         c.isDown = true;
         certificates.put(c.endpoint(), new Facts.Validity(NOW.minus(Duration.ofDays(365)), NOW.minusSeconds(1)));
