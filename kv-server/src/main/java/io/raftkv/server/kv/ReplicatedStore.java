@@ -66,7 +66,18 @@ public final class ReplicatedStore {
     /** The store of this member, without a quota. */
     public ReplicatedStore(
             RaftNode<KvResult> node, MvccStore store, RequestChecker checker, int maxRequestBytes, Executor readers) {
-        this(node, store, checker, maxRequestBytes, readers, SpaceQuota.NONE, Long.MAX_VALUE);
+        this(node, store, checker, maxRequestBytes, readers, SpaceQuota.NONE);
+    }
+
+    /** The store of this member, whose large requests do not wait for each other. */
+    public ReplicatedStore(
+            RaftNode<KvResult> node,
+            MvccStore store,
+            RequestChecker checker,
+            int maxRequestBytes,
+            Executor readers,
+            SpaceQuota quota) {
+        this(node, store, checker, maxRequestBytes, readers, quota, Long.MAX_VALUE);
     }
 
     /**

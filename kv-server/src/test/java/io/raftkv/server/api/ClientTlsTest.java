@@ -243,7 +243,7 @@ class ClientTlsTest {
     }
 
     private ClientPorts open(ClientSecurity security) {
-        var plain = ClientPortsTest.config(0);
+        var plain = ClientPortsTest.config(0, 3 << 19);
         var url = List.of(new Url(Url.Scheme.HTTPS, "localhost", 0));
         var config = new ServerConfig(
                 plain.name(),
