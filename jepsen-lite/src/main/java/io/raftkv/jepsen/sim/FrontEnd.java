@@ -36,6 +36,7 @@ import io.raftkv.server.kv.SessionTicket;
 import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.OpenSession;
+import io.raftkv.server.rights.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,7 @@ record FrontEnd(ReplicatedStore store, Services services, boolean interleavesRea
 
     @Override
     public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
-        return Refusals.told(services.alarms().request(request));
+        return Refusals.told(services.alarms().request(request, Caller.ANONYMOUS));
     }
 
     @Override
