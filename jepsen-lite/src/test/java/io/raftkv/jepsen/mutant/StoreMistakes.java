@@ -28,8 +28,8 @@ final class StoreMistakes {
                     1,
                     ofServer(
                             "lease.Renewals",
-                            "proposeWaiting();\n                answer(",
-                            "if (failure == null) {\n proposeWaiting();\n }\n answer(")),
+                            "if (open.decrementAndGet() == 0) {",
+                            "if (failure == null && open.decrementAndGet() == 0) {")),
             // Leases end early although their clients renew them in time. The clock of a member jumps or its process
             // is suspended, and it leads before the clients renew their leases again.
             Mutant.of(
