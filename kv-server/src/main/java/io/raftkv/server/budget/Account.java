@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ public final class Account {
     private final String client;
     private final long patienceNanos;
     private final Runnable disconnect;
+    private final Executor whenCaughtUp;
     private final AtomicLong moved = new AtomicLong();
     private volatile long progressAt;
     private volatile String user = "";
@@ -48,11 +50,12 @@ public final class Account {
     private long queued;
     private boolean isEvicted;
 
-    Account(MemoryBudget budget, String client, Duration patience, Runnable disconnect) {
+    Account(MemoryBudget budget, String client, Duration patience, Runnable disconnect, Executor whenCaughtUp) {
         this.budget = budget;
         this.client = client;
         this.patienceNanos = patience.toNanos();
         this.disconnect = disconnect;
+        this.whenCaughtUp = whenCaughtUp;
         this.progressAt = budget.now();
     }
 
@@ -191,13 +194,28 @@ public final class Account {
         return isEvicted;
     }
 
-    /** Returns the action that closes the connection. */
-    Runnable evict() {
+    /** Returns the action that closes the connection, if it is still stalled when its thread has caught up. */
+    Runnable evict(long now) {
         isEvicted = true;
-        return disconnect;
+        long stalledNanos = stalledNanos(now);
+        return () -> whenCaughtUp.execute(() -> disconnectIfStillStalled(stalledNanos));
     }
 
-    String describe(long now) {
+    private void disconnectIfStillStalled(long stalledNanos) {
+        String facts;
+        synchronized (budget) {
+            long now = budget.now();
+            isEvicted = hasExhaustedPatience(now) || stalledNanos(now) >= Math.max(1, stalledNanos);
+            if (!isEvicted) {
+                return;
+            }
+            facts = describe(now);
+        }
+        budget.logEviction(facts);
+        disconnect.run();
+    }
+
+    private String describe(long now) {
         var name = new StringBuilder();
         user.codePoints()
                 .limit(LONGEST_NAME)

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -135,7 +136,16 @@ public final class MemoryBudget implements AutoCloseable {
      * @param disconnect must end all calls of the connection and drop their unsent responses, without blocking
      */
     public Account open(String client, Duration patience, Runnable disconnect) {
-        return new Account(this, client, patience, disconnect);
+        return open(client, patience, disconnect, Runnable::run);
+    }
+
+    /**
+     * The same for a connection whose thread may be behind. A delay of the server's own must not count against a client.
+     *
+     * @param whenCaughtUp runs a task after that thread has done the work which is due for the connection
+     */
+    public Account open(String client, Duration patience, Runnable disconnect, Executor whenCaughtUp) {
+        return new Account(this, client, patience, disconnect, whenCaughtUp);
     }
 
     /** The size of the largest response, in bytes. */
@@ -286,9 +296,7 @@ public final class MemoryBudget implements AutoCloseable {
         synchronized (this) {
             long now = now();
             for (var account : victims(now)) {
-                String facts = account.describe(now);
-                actions.add(() -> logEviction(facts));
-                actions.add(account.evict());
+                actions.add(account.evict(now));
             }
             waiting.forEach(account -> account.expire(now, actions));
             hasRefused = false;
@@ -348,7 +356,7 @@ public final class MemoryBudget implements AutoCloseable {
         return granted + queued > limit + limit / 8 + moreBytes;
     }
 
-    private void logEviction(String facts) {
+    void logEviction(String facts) {
         evictions.increment();
         LOG.warn(
                 "closed the connection of a client that holds memory and does not read, or does not finish its request;"

@@ -226,6 +226,26 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void clientIsNotClosedForADelayOfTheServersOwnThread() {
+        var lateThread = new ArrayList<Runnable>();
+        var call = budget.open("healthy", PATIENCE, () -> closed.add("healthy"), lateThread::add)
+                .open();
+        assertThat(call.tryAcquire(120 * MIB)).isTrue();
+        call.setSending(true);
+        var unused = connect("other").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
+        pass(PATIENCE.multipliedBy(2));
+
+        call.setSending(false);
+        lateThread.removeFirst().run();
+        assertThat(closed).isEmpty();
+
+        call.setSending(true);
+        pass(PATIENCE.multipliedBy(2));
+        lateThread.removeFirst().run();
+        assertThat(closed).containsExactly("healthy");
+    }
+
+    @Test
     void overdraftIsTakenBackWithoutPatience() {
         unread("flooding", MIB).force(2 * LIMIT);
 

@@ -12,6 +12,8 @@ import io.raftkv.server.budget.Charge;
 import io.raftkv.server.budget.MemoryBudget;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The first handler of a client's connection. It has the connection's {@link Account}, and charges what waits for the
@@ -21,6 +23,9 @@ public final class ChargedConnection extends ChannelDuplexHandler {
 
     /** Longer than a pause for garbage collection, and shorter than the usual timeout of the clients that wait. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    /** For a client to answer what a late event loop has only just sent. */
+    private static final Duration ROUND_TRIP = Duration.ofMillis(100);
 
     private final Account account;
     private final Charge socket;
@@ -38,10 +43,23 @@ public final class ChargedConnection extends ChannelDuplexHandler {
         var client = channel.remoteAddress() instanceof InetSocketAddress remote
                 ? NetUtil.toSocketAddressString(remote)
                 : "";
-        var connection = new ChargedConnection(budget.open(client, PATIENCE, () -> disconnect(channel)));
+        var connection = new ChargedConnection(
+                budget.open(client, PATIENCE, () -> disconnect(channel), task -> whenCaughtUp(channel, task)));
         channel.pipeline().addFirst(connection);
         channel.closeFuture().addListener(closed -> connection.socket.close());
         return connection.account;
+    }
+
+    /** The first step follows the writes that wait for the event loop, and the second its next look at the socket. */
+    private static void whenCaughtUp(Channel channel, Runnable task) {
+        var loop = channel.eventLoop();
+        try {
+            loop.execute(() -> {
+                var unused = loop.schedule(task, ROUND_TRIP.toNanos(), TimeUnit.NANOSECONDS);
+            });
+        } catch (RejectedExecutionException stopped) {
+            // The connection is closed.
+        }
     }
 
     /** Bypasses the other handlers, which would wait until the client has read their goodbye. */
