@@ -65,8 +65,15 @@ final class Connections implements AutoCloseable {
         return connections.get(position).describe(failure, departure);
     }
 
-    /** The channel to an endpoint. */
+    /**
+     * The channel to an endpoint.
+     *
+     * @throws UnavailableException if the client is closed. gRPC may have ended the threads that would report that to a call
+     */
     ManagedChannel channel(int position) {
+        if (isClosed()) {
+            throw new UnavailableException("the client was closed", Status.Code.UNAVAILABLE.name(), null);
+        }
         return connections.get(position).channel();
     }
 

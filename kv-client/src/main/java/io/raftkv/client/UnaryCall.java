@@ -131,7 +131,16 @@ final class UnaryCall<Q, A> {
     private void attempt(String token) {
         attempts++;
         int position = connections.current();
-        ManagedChannel channel = connections.channel(position);
+        ManagedChannel channel;
+        try {
+            channel = connections.channel(position);
+        } catch (UnavailableException closed) {
+            result.completeExceptionally(
+                    mayBeDone
+                            ? exception(Verdict.UNKNOWN, connections.endpoint(position), Status.UNAVAILABLE)
+                            : closed);
+            return;
+        }
         var departure = new Departure();
         ClientCall<Q, A> call = channel.newCall(
                 method,

@@ -138,7 +138,7 @@ public final class Watcher implements AutoCloseable {
     private void connect() {
         var login = connections.login();
         if (login == null) {
-            connect("");
+            connectOrEnd("");
             return;
         }
         var unused = login.token().whenComplete((token, failure) -> {

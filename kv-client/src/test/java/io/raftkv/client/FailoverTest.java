@@ -393,6 +393,21 @@ class FailoverTest {
                 .isInstanceOf(UnavailableException.class);
     }
 
+    @Test
+    void closedClientDoesNotPassCallsToItsChannels() {
+        var client = client(server(STAYS_SILENT));
+        client.close();
+
+        for (var call :
+                List.of(client.putAsync(Put.of("a", "1")), client.leases().keepAliveAsync(1))) {
+            assertThatThrownBy(call::join)
+                    .cause()
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessage("the client was closed");
+        }
+        assertThatThrownBy(() -> client.watch(Watch.of("a"))).hasMessage("the client was closed");
+    }
+
     private FakeServer server(FakeServer.Behaviour behaviour) {
         var server = FakeServer.that(behaviour);
         open.add(server);
