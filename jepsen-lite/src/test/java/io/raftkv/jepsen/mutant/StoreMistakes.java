@@ -110,7 +110,7 @@ final class StoreMistakes {
                     1,
                     ofServer(
                             "watch.Deliveries",
-                            "remove(watch);\n                watch.stream().blocked().add(watch);",
+                            "remove(watch);\n            watch.stream().blocked().add(watch);",
                             "watch.stream().blocked().add(watch);\n remove(watch);")),
             // A client waits for a free lock for ever. The client ahead of it unlocks just before the watch for that
             // begins.
@@ -216,8 +216,8 @@ final class StoreMistakes {
                     1,
                     ofServer(
                             "mvcc.History",
-                            "if (main != last && events.size() >= maxEvents) {",
-                            "if (events.size() >= maxEvents) {")),
+                            "if (main != last && (count >= wanted.maxEvents() ||",
+                            "if ((count >= wanted.maxEvents() ||")),
             // Two clients hold a lock at the same time. The lease of the first one had ended while it waited, so its
             // key is gone and does not keep the next client from getting the lock.
             Mutant.of(

@@ -9,6 +9,7 @@ import io.raftkv.server.store.Space;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,21 @@ import org.jspecify.annotations.Nullable;
  * it soon, because it keeps old data from being freed. Not thread-safe.
  */
 public final class History implements AutoCloseable {
+    /** A part of this size gets no further revision. */
+    private static final long ENOUGH_BYTES = 4 << 20;
+
+    /** The objects of an event, besides its key and value. */
+    private static final int EVENT_BYTES = 200;
+
+    /**
+     * What to read.
+     *
+     * @param maxEvents after this many events, wanted or not, no further revision is added
+     * @param maxBytes the most memory for the wanted events of one revision; see {@link #isTooLarge}
+     * @param isWanted the others may be left out
+     */
+    public record Wanted(int maxEvents, long maxBytes, Predicate<PastEvent> isWanted) {}
+
     private final OrderedStore store;
     private final long from;
     private final List<PastEvent> events = new ArrayList<>();
@@ -24,14 +40,12 @@ public final class History implements AutoCloseable {
     private @Nullable Cursor keys;
     private long compactedRevision = StoreState.NEVER_COMPACTED;
 
-    /**
-     * Reads the events from revision {@code from} on.
-     *
-     * @param maxEvents after this many events, no further revision is added
-     */
-    public static History read(OrderedStore store, RecentEvents recent, long from, int maxEvents) {
-        var known = recent.from(from, maxEvents);
-        return known == null ? new History(store, from, maxEvents) : new History(store, from, known);
+    private boolean isTooLarge;
+
+    /** Reads the events from revision {@code from} on. */
+    public static History read(OrderedStore store, RecentEvents recent, long from, Wanted wanted) {
+        var known = recent.from(from, wanted.maxEvents());
+        return known == null ? new History(store, from, wanted) : new History(store, from, known);
     }
 
     private History(OrderedStore store, long from, List<StoredVersion> known) {
@@ -41,24 +55,37 @@ public final class History implements AutoCloseable {
         this.nextRevision = known.getLast().modRevision() + 1;
     }
 
-    private History(OrderedStore store, long from, int maxEvents) {
+    private History(OrderedStore store, long from, Wanted wanted) {
         this.store = store;
         this.from = from;
         var opened = view();
         long revision = StoreState.of(opened).revision();
-        this.nextRevision = from < compactedRevision ? from : Math.max(from, readUpTo(revision, opened, maxEvents) + 1);
+        this.nextRevision = from < compactedRevision ? from : Math.max(from, readUpTo(revision, opened, wanted) + 1);
     }
 
     /** Returns the last revision whose events were read. */
-    private long readUpTo(long revision, ReadView opened, int maxEvents) {
+    private long readUpTo(long revision, ReadView opened, Wanted wanted) {
         try (var revisions = opened.cursor(Space.REVISIONS)) {
             long last = from;
+            long count = 0;
+            long bytes = 0;
             for (boolean found = revisions.seek(Revision.firstOf(from).encode()); found; found = revisions.next()) {
                 long main = Revision.decode(revisions.key()).main();
-                if (main != last && events.size() >= maxEvents) {
+                if (main != last && (count >= wanted.maxEvents() || bytes >= ENOUGH_BYTES)) {
                     return last;
                 }
-                events.add(new PastEvent(this, stored(opened, revisions.value())));
+                var version = stored(opened, revisions.value());
+                var event = new PastEvent(this, version);
+                if (wanted.isWanted().test(event)) {
+                    events.add(event);
+                    bytes += EVENT_BYTES + 2L * version.key().length + version.stored().length;
+                }
+                if (bytes > wanted.maxBytes()) {
+                    events.removeIf(each -> each.revision() == main);
+                    isTooLarge = main == from;
+                    return main - 1;
+                }
+                count++;
                 last = main;
             }
             return revision;
@@ -89,12 +116,17 @@ public final class History implements AutoCloseable {
         return from < compactedRevision && events.isEmpty();
     }
 
+    /** Whether the wanted events of the first requested revision need too much memory. If so, there are no events. */
+    public boolean isTooLarge() {
+        return isTooLarge;
+    }
+
     /** The lowest revision whose events can still be read. Valid only if {@link #isCompacted()} returns true. */
     public long compactedRevision() {
         return compactedRevision;
     }
 
-    /** The revision after the last one in this part. */
+    /** The revision after the last one in this part. Not valid if {@link #isTooLarge()} returns true. */
     public long nextRevision() {
         return nextRevision;
     }

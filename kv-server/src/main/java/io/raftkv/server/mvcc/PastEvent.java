@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A put or a deletion in a {@link History}. Must not be used after the history was closed. Not thread-safe. */
 public final class PastEvent {
+    /** Larger previous values are read again for each use, because many small events could otherwise keep much memory. */
+    private static final int MAX_KEPT_BYTES = 8 << 10;
+
     private final History history;
     private final StoredVersion version;
     private final ByteString key;
@@ -54,7 +57,7 @@ public final class PastEvent {
             full = previous == null
                     ? plain
                     : plain.toBuilder().setPrevKv(previous.toKeyValue()).build();
-            eventWithPrevious = full;
+            eventWithPrevious = previous == null || previous.stored().length <= MAX_KEPT_BYTES ? full : null;
         }
         return full;
     }

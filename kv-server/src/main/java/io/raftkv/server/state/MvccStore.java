@@ -194,11 +194,16 @@ public final class MvccStore {
     /**
      * Reads the events from revision {@code from} on. Close the result soon, because it keeps old data from being
      * freed.
-     *
-     * @param maxEvents after this many events, no further revision is added
      */
+    public History history(long from, History.Wanted wanted) {
+        int maxEvents = Math.min(wanted.maxEvents(), limits.recordsPerStep());
+        return History.read(
+                store, recentEvents, from, new History.Wanted(maxEvents, wanted.maxBytes(), wanted.isWanted()));
+    }
+
+    /** Like {@link #history(long, History.Wanted)}, for all events, however large a revision is. */
     public History history(long from, int maxEvents) {
-        return History.read(store, recentEvents, from, Math.min(maxEvents, limits.recordsPerStep()));
+        return history(from, new History.Wanted(maxEvents, Long.MAX_VALUE, event -> true));
     }
 
     /** Sets whether the latest events are kept in memory for {@link #history}; at first they are. */

@@ -7,11 +7,11 @@ import io.raftkv.server.mvcc.History;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.PastEvent;
 import io.raftkv.server.state.MvccStore;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 
@@ -138,13 +138,21 @@ final class Deliveries {
             if (i == HISTORIES_PER_TURN) {
                 return true;
             }
-            try (var news = store.history(served + 1, maxEvents(upToDate))) {
+            try (var news = history(served + 1, upToDate)) {
                 if (news.isCompacted()) {
                     // A snapshot has replaced the store, and its history starts after the next events of some watches.
                     served = news.compactedRevision() - 1;
                     upToDate.all().stream()
                             .filter(watch -> watch.next() <= served)
                             .forEach(watch -> open.cancelCompacted(watch, news.compactedRevision()));
+                } else if (news.isTooLarge()) {
+                    for (Watch watch : upToDate.all()) {
+                        if (watch.next() <= served + 1) {
+                            remove(watch);
+                            behind.add(watch); // where fewer are served together
+                        }
+                    }
+                    served++;
                 } else {
                     serve(news, upToDate);
                     served = news.nextRevision() - 1;
@@ -178,9 +186,13 @@ final class Deliveries {
     }
 
     private void serveBehind(WatchGroups together, long from) {
-        try (var past = store.history(from, maxEvents(together))) {
+        try (var past = history(from, together)) {
             if (past.isCompacted()) {
                 behind.addAll(together.all()); // compacted since the check; the next turn cancels them
+                return;
+            }
+            if (past.isTooLarge()) {
+                serveApart(together, from);
                 return;
             }
             serve(past, together);
@@ -191,8 +203,34 @@ final class Deliveries {
         }
     }
 
-    private static int maxEvents(WatchGroups groups) {
-        return Math.clamp(MAX_MATCHES / groups.size(), 1, MAX_EVENTS);
+    /** Finds the watches for which a revision is too large, such as the deletion of millions of keys, and serves the others. */
+    private void serveApart(WatchGroups together, long revision) {
+        if (together.size() > 1) {
+            together.halves().forEach(half -> serveBehind(half, revision));
+            return;
+        }
+        for (Watch watch : together.all()) {
+            if (watch.next() <= revision) {
+                cancelAsTooLarge(watch);
+            } else {
+                place(watch);
+            }
+        }
+    }
+
+    private void cancelAsTooLarge(Watch watch) {
+        open.cancel(watch, WatchResponse.newBuilder().setCancelReason(KvError.ANSWER_TOO_LARGE.text()));
+    }
+
+    private History history(long from, WatchGroups groups) {
+        int maxEvents = Math.clamp(MAX_MATCHES / groups.size(), 1, MAX_EVENTS);
+        long maxBytes = 2 * Math.min(maxEventBytes, Long.MAX_VALUE / 2);
+        return store.history(
+                from,
+                new History.Wanted(
+                        maxEvents,
+                        maxBytes,
+                        event -> !groups.match(List.of(event)).isEmpty()));
     }
 
     /**
@@ -200,48 +238,59 @@ final class Deliveries {
      * events.
      */
     private void serve(History history, WatchGroups groups) {
-        groups.match(history.events()).forEach((selection, events) -> {
-            var portions = new HashMap<Integer, Portion>();
-            for (Watch watch : groups.with(selection)) {
-                if (!serve(watch, events, portions)) {
+        groups.match(history.events()).forEach((selection, events) -> serve(selection, events, groups));
+    }
+
+    /** Goes through the events once for all watches, so that only one portion is in memory at a time. */
+    private void serve(Selection selection, List<PastEvent> events, WatchGroups groups) {
+        var byNextEvent = new TreeMap<Integer, List<Watch>>();
+        for (Watch watch : groups.with(selection)) {
+            // The rights are at least as new as the events, which were read before.
+            if (open.cancelIfForbidden(watch)) {
+                groups.remove(watch);
+            } else {
+                byNextEvent
+                        .computeIfAbsent(firstFor(watch, events), at -> new ArrayList<>())
+                        .add(watch);
+            }
+        }
+        while (!byNextEvent.isEmpty() && byNextEvent.firstKey() < events.size()) {
+            var next = byNextEvent.pollFirstEntry();
+            var rest = events.subList(next.getKey(), events.size());
+            var portion = Portion.firstOf(rest, selection.previous(), maxEventBytes, headers);
+            for (Watch watch : next.getValue()) {
+                if (serve(watch, portion, rest.getFirst().revision())) {
+                    byNextEvent
+                            .computeIfAbsent(next.getKey() + portion.events().size(), at -> new ArrayList<>())
+                            .add(watch);
+                } else {
                     groups.remove(watch);
                 }
             }
-        });
+        }
+    }
+
+    private static int firstFor(Watch watch, List<PastEvent> events) {
+        int at = 0;
+        while (at < events.size() && events.get(at).revision() < watch.next()) {
+            at++;
+        }
+        return at;
     }
 
     /** Returns false if the watch was blocked or cancelled. */
-    private boolean serve(Watch watch, List<PastEvent> events, Map<Integer, Portion> portions) {
-        // The rights are at least as new as the events, which were read before.
-        if (open.cancelIfForbidden(watch)) {
+    private boolean serve(Watch watch, Portion portion, long firstRevision) {
+        if (!portion.isComplete()) {
+            cancelAsTooLarge(watch);
             return false;
         }
-        int at = 0;
-        while (at < events.size()) {
-            if (events.get(at).revision() < watch.next()) {
-                at++;
-                continue;
-            }
-            var portion = portions.computeIfAbsent(
-                    at,
-                    from -> Portion.firstOf(
-                            events.subList(from, events.size()),
-                            watch.selection().previous(),
-                            maxEventBytes,
-                            headers));
-            if (!portion.isComplete()) {
-                open.cancel(watch, WatchResponse.newBuilder().setCancelReason(KvError.ANSWER_TOO_LARGE.text()));
-                return false;
-            }
-            if (!send(watch, portion)) {
-                watch.moveTo(events.get(at).revision());
-                remove(watch);
-                watch.stream().blocked().add(watch);
-                return false;
-            }
-            watch.moveTo(portion.lastRevision() + 1);
-            at += portion.events().size();
+        if (!send(watch, portion)) {
+            watch.moveTo(firstRevision);
+            remove(watch);
+            watch.stream().blocked().add(watch);
+            return false;
         }
+        watch.moveTo(portion.lastRevision() + 1);
         return true;
     }
 

@@ -124,4 +124,14 @@ final class WatchGroups {
         }
         return matches;
     }
+
+    /** The same watches in two parts, each with half of the selections. */
+    List<WatchGroups> halves() {
+        var halves = List.of(new WatchGroups(), new WatchGroups());
+        int position = 0;
+        for (var group : groups.values()) {
+            group.forEach(halves.get(position++ < groups.size() / 2 ? 0 : 1)::add);
+        }
+        return halves;
+    }
 }

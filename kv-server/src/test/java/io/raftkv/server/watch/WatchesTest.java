@@ -1,6 +1,7 @@
 package io.raftkv.server.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
@@ -11,6 +12,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.server.LoggedLines;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests what clients receive through their watches. */
@@ -309,6 +311,53 @@ class WatchesTest {
         small.put("b", "z".repeat(60_000));
         small.serve();
         assertThat(reader.received()).singleElement().matches(WatchResponse::getCanceled);
+    }
+
+    @Test
+    void historyOfLargeValuesIsReadInSmallParts() {
+        client.watch("a", PLAIN);
+        for (int i = 0; i < 20; i++) {
+            store.put("a", "x".repeat(1 << 20));
+        }
+        try (var history = store.store().history(2, 1_000)) {
+            assertThat(history.events()).hasSizeBetween(1, 4);
+        }
+
+        store.serve();
+        assertThat(client.events()).hasSize(20);
+    }
+
+    @Test
+    void revisionWithTooManyEventsEndsOnlyTheWatchesThatSelectTooMany() {
+        var small = new WatchedStore(100_000);
+        for (int i = 1_000; i < 3_000; i++) {
+            small.put("k" + i, "");
+        }
+        long deletion = small.revision() + 1;
+        var readers = Stream.generate(small::connect).limit(5).toList();
+        readers.get(0).watch("k", everything());
+        readers.get(1).watch("k2999", PLAIN);
+        readers.get(2).watch("k2900", everything());
+        readers.get(3).watch("k", request -> everything().apply(request).setStartRevision(deletion + 1));
+        readers.forEach(WatchedStore.Client::received);
+        small.store().keepRecentEvents(false); // as for a revision that is too large for them
+
+        small.apply(batch -> batch.deleteRange(DeleteRangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setRangeEnd(ByteString.copyFromUtf8("l"))
+                .build()));
+        small.put("k2999", "again");
+
+        small.serve();
+        readers.get(4).watch("k", request -> everything().apply(request).setStartRevision(deletion - 1));
+
+        assertThat(readers.get(0).received()).singleElement().matches(WatchResponse::getCanceled);
+        assertThat(readers.get(1).events()).containsExactly(deletion + " -k2999", (deletion + 1) + " k2999=again");
+        assertThat(readers.get(2).events()).hasSize(101);
+        assertThat(readers.get(3).events()).containsExactly((deletion + 1) + " k2999=again");
+        assertThat(readers.get(4).received())
+                .extracting(WatchResponse::getEventsCount, WatchResponse::getCanceled)
+                .containsExactly(tuple(0, false), tuple(1, false), tuple(0, true));
     }
 
     @Test
