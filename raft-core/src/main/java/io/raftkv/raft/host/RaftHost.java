@@ -1,13 +1,12 @@
 package io.raftkv.raft.host;
 
+import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Host;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.Identity;
-import io.raftkv.raft.storage.Journal;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Freight;
@@ -59,12 +58,7 @@ public final class RaftHost implements AutoCloseable {
         this.lock = lock;
         this.directories = new ReplicaDirectories(disk, config.clusterId());
         this.seeds = new SplittableRandom(environment.random().nextLong());
-        if (!Journal.exists(disk) && !directories.list().isEmpty()) {
-            throw StorageException.lostData("data directory " + disk.describe()
-                    + " has replicas but no journal, which may have had their latest entries");
-        }
-        var owner = new Identity(config.clusterId(), config.self());
-        var journal = Journal.open(disk, owner, config.journal(), directories::recover);
+        var journal = directories.openJournal(config.self(), config.journal());
         this.shared = new Berth.Shared(
                 config.self(),
                 transport,
@@ -77,7 +71,7 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Locks a directory, and copies the entries that a crash has left only in the journal to the logs of their replicas.
-     * Starts no replica.
+     * Starts no replica. If the log of one turns out to be damaged, this host no longer {@linkplain #has has} it.
      *
      * @param environment provides time, loops and a {@link SharedTransport}, which the caller must start and close. A node
      *     of the transport's own group may use this environment, too
@@ -140,8 +134,13 @@ public final class RaftHost implements AutoCloseable {
      * and entries (known bug wiped-voter); replace it by a replica with a new id.
      */
     public void create(Replica replica) {
+        create(replica, SnapshotMetadata.NONE);
+    }
+
+    /** Like {@link #create(Replica)}, for a group whose state machine begins with everything up to {@code start}. */
+    public void create(Replica replica, SnapshotMetadata start) {
         using(directories.disk(), () -> {
-            directories.create(replica);
+            directories.create(replica, start);
             return replica;
         });
     }

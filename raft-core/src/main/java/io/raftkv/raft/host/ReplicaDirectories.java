@@ -1,11 +1,13 @@
 package io.raftkv.raft.host;
 
+import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.Journal;
 import io.raftkv.raft.storage.JournaledLog;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,9 +15,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The directories of a host's replicas. */
 record ReplicaDirectories(Disk disk, long clusterId) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectories.class);
 
     private static final String PARENT = "replicas";
     private static final Pattern NAME = Pattern.compile("([1-9a-f][0-9a-f]{0,15})-([1-9a-f][0-9a-f]{0,15})");
@@ -41,11 +47,11 @@ record ReplicaDirectories(Disk disk, long clusterId) {
         return JournaledLog.exists(diskOf(replica));
     }
 
-    void create(Replica replica) throws IOException {
+    void create(Replica replica, SnapshotMetadata start) throws IOException {
         if (!has(replica)) {
             deleteTree(pathOf(replica));
             disk.createDirectory(pathOf(replica));
-            JournaledLog.create(diskOf(replica), clusterId, replica);
+            JournaledLog.create(diskOf(replica), clusterId, replica, start);
         }
     }
 
@@ -61,8 +67,16 @@ record ReplicaDirectories(Disk disk, long clusterId) {
         disk.delete(path);
     }
 
-    /** Copies batches of the journal to the logs that have lost them; durable on return. */
-    void recover(List<Journal.Batch> batches) throws IOException {
+    /** Opens the journal, after copying its batches to the logs that have lost them. */
+    Journal openJournal(long host, StorageOptions options) throws IOException {
+        if (!Journal.exists(disk) && !list().isEmpty()) {
+            throw StorageException.lostData("data directory " + disk.describe()
+                    + " has replicas but no journal, which may have had their latest entries");
+        }
+        return Journal.open(disk, new Identity(clusterId, host), options, this::recover);
+    }
+
+    private void recover(List<Journal.Batch> batches) throws IOException {
         var byReplica = batches.stream()
                 .collect(Collectors.groupingBy(Journal.Batch::replica, LinkedHashMap::new, Collectors.toList()));
         for (var its : byReplica.entrySet()) {
@@ -72,11 +86,20 @@ record ReplicaDirectories(Disk disk, long clusterId) {
         }
     }
 
-    private void recover(Replica replica, List<Journal.Batch> batches) {
+    private void recover(Replica replica, List<Journal.Batch> batches) throws IOException {
         var identity = new Identity(clusterId, replica.server());
         var withoutPreallocation = new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1);
         try (var storage = RaftStorage.open(diskOf(replica), identity, withoutPreallocation)) {
             JournaledLog.open(diskOf(replica), storage).recover(batches);
+        } catch (StorageException e) {
+            if (!e.isLostData()) {
+                throw e;
+            }
+            JournaledLog.giveUp(diskOf(replica));
+            LOG.warn(
+                    "gave up a damaged replica, which must be replaced; the others go on replica={} cause={}",
+                    replica,
+                    e.getMessage());
         }
     }
 

@@ -12,6 +12,7 @@ import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -176,6 +177,12 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     /** Makes the state durable now, and then compacts the log. Any thread may call it. */
     void persist() {
         snapshots.persist();
+    }
+
+    CompletableFuture<List<LogEntry>> readLog(long fromIndex, long maxBytes) {
+        var job = new LogWriter.Job.ReadForOwner(fromIndex, maxBytes, new CompletableFuture<>());
+        complete(() -> writer.submit(job));
+        return job.entries();
     }
 
     /** The status as of the last turn, with the current applied index. */

@@ -4,6 +4,8 @@ import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.storage.JournaledLog;
 import io.raftkv.raft.storage.RaftStorage;
+import io.raftkv.raft.storage.StorageException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -110,7 +112,21 @@ final class HostedLog {
             storage.sync();
             host.leave(null);
         } catch (RuntimeException failure) {
-            host.leave(failure);
+            host.leave(isGivenUp(failure) ? null : failure);
+        }
+    }
+
+    /** A damaged log must never be used again, so the journal need not keep its entries, and the other groups go on. */
+    private boolean isGivenUp(RuntimeException failure) {
+        if (!(failure instanceof StorageException ofStorage && ofStorage.isLostData())) {
+            return false;
+        }
+        try {
+            log.giveUp();
+            return true;
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+            return false;
         }
     }
 }

@@ -10,6 +10,7 @@ import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -48,6 +49,9 @@ final class LogWriter implements LoopBody {
 
         /** Reads entries that the core needs for a peer. */
         record ReadForPeer(Effects.ReadEntries request) implements Job {}
+
+        /** Reads entries for the program that runs the node. */
+        record ReadForOwner(long fromIndex, long maxBytes, CompletableFuture<List<LogEntry>> entries) implements Job {}
 
         /** Changes the list of participants. */
         record NoteParticipants(Consumer<Participants> change) implements Job {}
@@ -225,6 +229,8 @@ final class LogWriter implements LoopBody {
                 case Job.ReadForPeer(var request) ->
                     listener.report(new Input.EntriesRead(
                             request, storage.read(request.fromIndex(), request.lastIndex(), request.maxBytes())));
+                case Job.ReadForOwner(long fromIndex, long maxBytes, var entries) ->
+                    entries.complete(storage.read(fromIndex, Long.MAX_VALUE, maxBytes));
                 case Job.NoteParticipants(var change) -> change.accept(storage.participants());
                 case Job.Settle(var whenSettled) -> {
                     storage.sync();

@@ -2,12 +2,14 @@ package io.raftkv.raft.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -173,6 +175,22 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public void persist() {
         consensus.persist();
+    }
+
+    /**
+     * Reads this server's log, including entries that are not committed and may still be replaced. It is meant for saving
+     * what a cluster without a majority holds.
+     *
+     * @param fromIndex at least 1
+     * @param maxBytes the size of the entries at most; the first one is always returned
+     * @return the entries from there on, without a gap; none if that entry is not in the log. The future is completed by
+     *     one of the node's loops, and never if the node stops first
+     */
+    public CompletableFuture<List<LogEntry>> readLog(long fromIndex, long maxBytes) {
+        if (fromIndex < 1) {
+            throw new IllegalArgumentException("fromIndex must be at least 1, not " + fromIndex);
+        }
+        return consensus.readLog(fromIndex, maxBytes);
     }
 
     /**

@@ -47,6 +47,13 @@ public final class Guarantees {
     private final Map<Long, Seen> servers = new HashMap<>();
     private final Figure3 figure3 = new Figure3();
 
+    /** All servers begin with a snapshot up to this entry, which counts as committed. */
+    void beginAfter(LogPosition start) {
+        for (long index = 1; index <= start.index(); index++) {
+            figure3.commits(0, start.term(), new LogPosition(index, start.term()));
+        }
+    }
+
     /** The server has restarted, so its memory is lost. */
     public void restarted(long server) {
         servers.remove(server);

@@ -6,9 +6,12 @@ import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.node.StepObserver;
+import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.StorageOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +48,7 @@ public final class SimulatedCluster<R> implements Cluster {
         StateMachine<R> of(long server, Disk disk);
     }
 
-    private static final long CLUSTER_ID = 0xC1;
+    static final long CLUSTER_ID = 0xC1;
 
     /**
      * Successive servers on one machine have ids that differ by this number: S2 becomes S1002 when it is rebuilt, and
@@ -53,6 +56,7 @@ public final class SimulatedCluster<R> implements Cluster {
      */
     private static final long IDS_PER_REBUILD = 1_000;
 
+    private final long clusterId;
     private final Simulation simulation;
     private final Trace trace;
     private final SimulatedNetwork network;
@@ -93,6 +97,39 @@ public final class SimulatedCluster<R> implements Cluster {
             Trace trace,
             StateMachines<R> stateMachines,
             UnaryOperator<RaftNodeConfig> adjustment) {
+        this(CLUSTER_ID, simulation, size, trace, stateMachines, adjustment);
+        firstConfiguration.members().forEach(this::add);
+    }
+
+    /** A running cluster with another id, which {@link RecoverCluster} has made from the data of these survivors. */
+    static <R> SimulatedCluster<R> recoveredFrom(
+            List<Survivor> survivors, Simulation simulation, int size, StateMachines<R> stateMachines) {
+        var cluster = new SimulatedCluster<>(
+                CLUSTER_ID + 1, simulation, size, new Trace(0), stateMachines, UnaryOperator.identity());
+        var empty = new ArrayList<RecoverCluster.NewServer>();
+        for (long id : cluster.firstConfiguration.members()) {
+            cluster.setUp(id);
+            var disk = cluster.disk(id);
+            empty.add(new RecoverCluster.NewServer(
+                    disk, new Identity(cluster.clusterId, id), stateMachines.of(id, disk)));
+        }
+        var source = RecoverCluster.run(survivors, cluster.firstConfiguration, empty);
+        cluster.guarantees.beginAfter(source.lastApplied());
+        for (long id : cluster.ids()) {
+            cluster.disk(id).losePower();
+            cluster.restart(id);
+        }
+        return cluster;
+    }
+
+    private SimulatedCluster(
+            long clusterId,
+            Simulation simulation,
+            int size,
+            Trace trace,
+            StateMachines<R> stateMachines,
+            UnaryOperator<RaftNodeConfig> adjustment) {
+        this.clusterId = clusterId;
         this.simulation = simulation;
         this.trace = trace;
         this.network = new SimulatedNetwork(simulation, trace);
@@ -100,7 +137,6 @@ public final class SimulatedCluster<R> implements Cluster {
         this.adjustment = adjustment;
         this.firstConfiguration = Configuration.of(addressesOfFirst(size));
         trace.observe(this::runningServers);
-        firstConfiguration.members().forEach(this::add);
     }
 
     private static SortedMap<Long, String> addressesOfFirst(int size) {
@@ -155,7 +191,7 @@ public final class SimulatedCluster<R> implements Cluster {
         var raft = RaftConfig.of(id, configuration)
                 .withWindows(new RaftConfig.Windows(4096, 8, 16 * 1024, 64 * 1024, 8 * 1024))
                 .withRetainedEntries(20);
-        return adjustment.apply(RaftNodeConfig.of(CLUSTER_ID, raft)
+        return adjustment.apply(RaftNodeConfig.of(clusterId, raft)
                 .withStorage(new StorageOptions(64 * 1024, 8192))
                 .withRequests(1024, Duration.ofSeconds(5))
                 .withMaxCommandBytes(4096)
@@ -288,9 +324,13 @@ public final class SimulatedCluster<R> implements Cluster {
     }
 
     private void putInPlace(long id) {
+        setUp(id);
+        restart(id);
+    }
+
+    private void setUp(long id) {
         servers.put(machineOf(id), new SimulatedServer<>(id, simulation, trace, network, this::check, errors::add));
         ids = servers.values().stream().map(SimulatedServer::id).toList();
-        restart(id);
     }
 
     /**

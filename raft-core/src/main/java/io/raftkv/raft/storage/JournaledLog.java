@@ -2,6 +2,7 @@ package io.raftkv.raft.storage;
 
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,8 +44,12 @@ public final class JournaledLog {
 
     /** Sets up the storage of a replica in an empty directory. It {@linkplain #exists exists} when this is durable. */
     public static void create(Disk disk, long clusterId, Replica replica) throws IOException {
-        RaftStorage.open(disk, new Identity(clusterId, replica.server()), StorageOptions.DEFAULTS)
-                .close();
+        create(disk, clusterId, replica, SnapshotMetadata.NONE);
+    }
+
+    /** The same with a log that begins after {@code start}; see {@link RaftStorage#bootstrap}. */
+    public static void create(Disk disk, long clusterId, Replica replica, SnapshotMetadata start) throws IOException {
+        RaftStorage.bootstrap(disk, new Identity(clusterId, replica.server()), start);
         writeEpoch(disk, replica, 1);
     }
 
@@ -59,6 +64,11 @@ public final class JournaledLog {
             disk.delete(EPOCH_PATH);
             disk.forceDirectory("");
         }
+    }
+
+    /** Like {@link #giveUp(Disk)}, for this log after its storage has failed. */
+    public void giveUp() throws IOException {
+        giveUp(disk);
     }
 
     /** Takes over the writes of an open storage, which must have been {@linkplain #create created} by this class. */

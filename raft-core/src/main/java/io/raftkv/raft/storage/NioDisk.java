@@ -58,7 +58,7 @@ public final class NioDisk implements Disk {
     @Override
     public List<String> list(String directory) throws IOException {
         var path = resolve(directory);
-        if (!Files.isDirectory(path)) {
+        if (!exists(path) || !Files.isDirectory(path)) {
             return List.of();
         }
         try (var files = Files.list(path)) {
@@ -71,9 +71,28 @@ public final class NioDisk implements Disk {
         createDurably(resolve(directory));
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * @throws StorageException if this user may not find that out. Such a file must not be mistaken for a lost one
+     */
     @Override
     public boolean exists(String path) {
-        return Files.exists(resolve(path));
+        return exists(resolve(path));
+    }
+
+    private static boolean exists(Path path) {
+        try {
+            path.getFileSystem().provider().checkAccess(path);
+            return true;
+        } catch (AccessDeniedException denied) {
+            throw new StorageException(
+                    "user " + System.getProperty("user.name") + " may not read " + path.getParent()
+                            + ". Change the owner or mode of the data directory and of all that it contains",
+                    denied);
+        } catch (IOException missing) {
+            return false;
+        }
     }
 
     @Override

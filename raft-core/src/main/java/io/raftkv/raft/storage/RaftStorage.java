@@ -70,6 +70,33 @@ public final class RaftStorage implements AutoCloseable {
     }
 
     /**
+     * Sets up an empty directory with a log that has no entries and begins after {@code start}. Durable on return. The
+     * state machine must contain everything up to there.
+     *
+     * @throws StorageException if the directory has been used, or the disk fails
+     */
+    public static void bootstrap(Disk disk, Identity identity, SnapshotMetadata start) {
+        try (var storage = open(disk, identity, StorageOptions.DEFAULTS)) {
+            if (!storage.vote.isPristine()) {
+                throw new StorageException("data directory " + disk.describe() + " has been used; choose an empty one");
+            }
+            if (!start.equals(SnapshotMetadata.NONE)) {
+                storage.write(List.of(
+                        new Effects.Write.TermAndVote(start.lastIncluded().term(), 0), new Effects.Write.Reset(start)));
+                storage.sync();
+            }
+        }
+    }
+
+    /**
+     * Replaces the term and vote, so that the log can be read even if they are damaged. Only for a copy of a directory:
+     * no server may ever start with it.
+     */
+    public static void discardVote(Disk copy, Identity identity) throws IOException {
+        VoteFile.replaceByLastTerm(copy, identity);
+    }
+
+    /**
      * The state from which the core starts.
      *
      * @param appliedIndex index of the last entry that the state machine contains, 0 for none. It may be lower than the

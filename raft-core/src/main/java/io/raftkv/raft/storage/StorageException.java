@@ -15,6 +15,8 @@ public class StorageException extends RuntimeException {
             "Rebuild this member from its peers under a new identity (see 'A damaged member' in kv-server's README, or 'A lost disk' in that of raft-core), or"
                     + " restore the data directory from a copy of its latest state";
 
+    private boolean isLostData;
+
     /** A failure without a cause. */
     public StorageException(String message) {
         super(message);
@@ -30,6 +32,13 @@ public class StorageException extends RuntimeException {
      * without a full stop.
      */
     public static StorageException lostData(String message) {
-        return new StorageException(message + ". " + REMEDY_OF_LOST_DATA);
+        var lost = new StorageException(message + ". " + REMEDY_OF_LOST_DATA);
+        lost.isLostData = true;
+        return lost;
+    }
+
+    /** Whether it is certain that data is damaged or missing. Otherwise it may be intact, and only out of reach. */
+    public boolean isLostData() {
+        return isLostData || (getCause() instanceof StorageException earlier && earlier.isLostData());
     }
 }

@@ -45,6 +45,11 @@ final class VoteFile implements AutoCloseable {
         replace(disk, identity, new Vote(1, 0, 0));
     }
 
+    /** Replaces the file by one with a term that no entry exceeds. */
+    static void replaceByLastTerm(Disk disk, Identity identity) throws IOException {
+        replace(disk, identity, new Vote(1, Long.MAX_VALUE, 0));
+    }
+
     private static void replace(Disk disk, Identity identity, Vote vote) throws IOException {
         NewFile.write(disk, "", PATH, encode(vote, identity), encode(vote, identity));
     }

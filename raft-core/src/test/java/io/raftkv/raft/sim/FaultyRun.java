@@ -2,16 +2,22 @@ package io.raftkv.raft.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.sim.RandomFaults.Subject;
 import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.RaftStorage;
+import io.raftkv.raft.storage.StorageOptions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,6 +38,8 @@ final class FaultyRun {
     private static final Duration FAULTY_TIME = Duration.ofSeconds(8);
     private static final Duration TIME_TO_RECOVER = Duration.ofSeconds(15);
     private static final Duration SUPERVISION = Duration.ofMillis(20);
+
+    private static final StorageOptions SMALL_FILES = new StorageOptions(64 * 1024, 8192);
 
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -107,6 +115,75 @@ final class FaultyRun {
                 .as("%s after the last fault all members have the same log, and everybody is answered", TIME_TO_RECOVER)
                 .isTrue();
         checkPromises();
+    }
+
+    /**
+     * Runs with faults until the power fails everywhere. Then recovers a new cluster from a minority of the disks, and lets
+     * it take a write.
+     *
+     * @return how many acknowledged writes the survivors had
+     */
+    int runAndLoseTheMajority() {
+        scheduleClient();
+        injector.inject(faults);
+        var disaster = simulation.random("disaster");
+        simulation.runFor(Duration.ofNanos(disaster.nextLong(FAULTY_TIME.toNanos())));
+        var ids = new ArrayList<>(cluster.ids());
+        ids.forEach(cluster::crash);
+        ids.removeIf(cluster::isDamaged);
+        Collections.shuffle(ids, disaster);
+        var onDisk = new HashSet<Long>();
+        var survivors = ids.stream()
+                .limit((cluster.ids().size() - 1) / 2)
+                .map(id -> survivor(id, onDisk))
+                .toList();
+        onDisk.retainAll(acknowledged.keySet());
+
+        List<Long> journal = recover(survivors);
+
+        assertThat(journal).as("acknowledged writes on a surviving disk").containsAll(onDisk);
+        assertThat(journal).as("each command at most once").doesNotHaveDuplicates();
+        assertThat(journal).as("refused writes must not appear").noneMatch(refused::contains);
+        return onDisk.size();
+    }
+
+    /** Adds the commands that the server has stored to {@code onDisk}, without the help of the code under test. */
+    private Survivor survivor(long id, Set<Long> onDisk) {
+        var disk = cluster.disk(id);
+        disk.repair();
+        var identity = new Identity(SimulatedCluster.CLUSTER_ID, id);
+        try (var storage = RaftStorage.open(disk, identity, SMALL_FILES)) {
+            storage.read(storage.firstIndex(), Long.MAX_VALUE, Long.MAX_VALUE).stream()
+                    .filter(entry -> entry.type() == EntryType.COMMAND)
+                    .forEach(entry -> onDisk.add(entry.payload().duplicate().getLong()));
+        }
+        var journal = journals.get(id).afterCrash();
+        var survivor = Survivor.open(disk, identity, journal);
+        onDisk.addAll(journal.commandIds());
+        return survivor;
+    }
+
+    /** Returns the commands on which the new cluster agrees. It has a world of its own, without the former faults. */
+    private List<Long> recover(List<Survivor> survivors) {
+        var world = new Simulation(simulation.seed());
+        var recovered = new HashMap<Long, Journal>();
+        var next = SimulatedCluster.recoveredFrom(
+                survivors,
+                world,
+                3,
+                (id, disk) ->
+                        recovered.compute(id, (same, former) -> former == null ? new Journal() : former.afterCrash()));
+        var write = next.node(1).propose(ByteBuffer.allocate(Long.BYTES).putLong(0, ++lastCommand));
+
+        assertThat(world.runUntil(
+                        () -> write.isDone()
+                                && recovered.values().stream().allMatch(each -> each.appliedIndex() == write.join()),
+                        TIME_TO_RECOVER))
+                .as("the new cluster takes a write")
+                .isTrue();
+        assertThat(recovered.values().stream().map(Journal::commandIds).distinct())
+                .hasSize(1);
+        return recovered.get(1L).commandIds();
     }
 
     // Clients.

@@ -30,6 +30,22 @@ class RandomFaultsTest {
     }
 
     @Test
+    void recoveryKeepsEveryAcknowledgedWriteThatASurvivorHad() {
+        long writes = 0;
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+            int servers = seed % 2 == 0 ? 3 : 5;
+            try {
+                writes += new FaultyRun(seed, servers, FaultyRun.randomFaults(seed, servers, EVERYTHING), 0)
+                        .runAndLoseTheMajority();
+            } catch (RuntimeException | Error e) {
+                throw new AssertionError("recovery fails with -Draftkv.sim.seed=" + seed + " -Draftkv.sim.seeds=1", e);
+            }
+        }
+        System.out.printf("recovery: %d seeds, %d acknowledged writes on surviving disks%n", SEEDS, writes);
+        assertThat(writes).as("acknowledged writes").isGreaterThan(SEEDS * 20L);
+    }
+
+    @Test
     void sameSeedGivesTheSameTraceByteForByte() {
         for (long seed = 1; seed <= 3; seed++) {
             assertThat(traceOf(seed)).isEqualTo(traceOf(seed)).contains("S1", "AppendEntries");

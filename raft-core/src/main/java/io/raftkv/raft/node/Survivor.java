@@ -1,0 +1,150 @@
+package io.raftkv.raft.node;
+
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.EntryType;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.PersistentState;
+import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.raft.snapshot.Snapshot;
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.RaftStorage;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.storage.StorageOptions;
+import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
+
+/** The data of a stopped server whose cluster has lost its majority; see {@link RecoverCluster}. For use by one thread. */
+public final class Survivor implements AutoCloseable {
+    private static final long BATCH_BYTES = 4 << 20;
+
+    private final RaftStorage storage;
+    private final StateMachine<?> stateMachine;
+    private final PersistentState state;
+
+    /** The last entry that has been applied or skipped. */
+    private long position;
+
+    /** The last command that has been applied. */
+    private long appliedIndex;
+
+    private Survivor(RaftStorage storage, StateMachine<?> stateMachine) {
+        this.storage = storage;
+        this.stateMachine = stateMachine;
+        long stored = stateMachine.appliedIndex();
+        this.state = storage.recovered(stored);
+        if (stored < state.committedIndex()) {
+            stateMachine.install(state.committedIndex());
+        }
+        this.position = state.committedIndex();
+        this.appliedIndex = position;
+    }
+
+    /**
+     * Opens the data as its server would. No server may be started with it after {@link #applyAll}, because the state
+     * machine then contains entries that may never be committed. So work on a copy.
+     *
+     * @param stateMachine with the state that belongs to this log; no other method of it has been called
+     * @throws StorageException if the data is damaged, in use, or belongs to another server
+     */
+    public static Survivor open(Disk disk, Identity identity, StateMachine<?> stateMachine) {
+        var storage = RaftStorage.open(disk, identity, new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1));
+        try {
+            return new Survivor(storage, stateMachine);
+        } catch (RuntimeException | Error e) {
+            storage.close();
+            throw e;
+        }
+    }
+
+    /** The end of the log. */
+    public LogPosition lastEntry() {
+        return positionAt(state.lastLogIndex());
+    }
+
+    /** The last entry that the data shows to be committed. Later ones may be committed, too. */
+    public LogPosition lastCommitted() {
+        return positionAt(state.committedIndex());
+    }
+
+    /** The latest configuration in the log; {@link Configuration#NONE} if it has none. */
+    public Configuration configuration() {
+        return state.configurations().isEmpty()
+                ? state.snapshot().configuration()
+                : state.configurations().getLast().configuration();
+    }
+
+    /** Whether this log has an entry, or a snapshot has replaced the entry at its index. */
+    public boolean contains(LogPosition entry) {
+        return entry.index() < state.snapshot().lastIncluded().index()
+                || (entry.index() <= state.lastLogIndex()
+                        && positionAt(entry.index()).equals(entry));
+    }
+
+    private LogPosition positionAt(long index) {
+        long term = state.snapshot().lastIncluded().term();
+        for (LogPosition run : state.termRuns()) {
+            term = run.index() <= index ? run.term() : term;
+        }
+        return new LogPosition(index, term);
+    }
+
+    /**
+     * Applies all commands in the log, committed or not. Needs memory for a few MiB of them.
+     *
+     * @param progress receives the index of the last entry after each batch
+     */
+    public void applyAll(LongConsumer progress) {
+        while (position < state.lastLogIndex()) {
+            var entries = storage.read(position + 1, state.lastLogIndex(), BATCH_BYTES);
+            var commands = entries.stream()
+                    .filter(entry -> entry.type() == EntryType.COMMAND)
+                    .toList();
+            if (!commands.isEmpty()) {
+                stateMachine.apply(commands, awaited -> false);
+                appliedIndex = commands.getLast().index();
+            }
+            position = entries.getLast().index();
+            progress.accept(position);
+        }
+    }
+
+    /** The last entry that the state machine is known to contain. */
+    public LogPosition lastApplied() {
+        return positionAt(appliedIndex);
+    }
+
+    /** Gives the state to a new server, and lets its log begin after that. */
+    void copyTo(RecoverCluster.NewServer server, Configuration configuration) {
+        if (server.stateMachine().appliedIndex() != 0) {
+            throw new IllegalArgumentException("the state machine of the new " + server.identity() + " is not empty");
+        }
+        var start = SnapshotMetadata.NONE;
+        if (appliedIndex > 0) {
+            try (var snapshot = stateMachine.snapshot()) {
+                transfer(snapshot, server.stateMachine());
+                start = new SnapshotMetadata(lastApplied(), configuration);
+            }
+            server.stateMachine().install(appliedIndex);
+        }
+        RaftStorage.bootstrap(server.disk(), server.identity(), start);
+    }
+
+    private static void transfer(Snapshot snapshot, StateMachine<?> target) {
+        long total = snapshot.manifest().totalBytes();
+        var buffer = ByteBuffer.allocate((int) Math.min(total, BATCH_BYTES));
+        try (var receiver = target.receive(snapshot.manifest())) {
+            for (long offset = receiver.offset(); offset < total; offset += buffer.limit()) {
+                snapshot.read(offset, buffer.clear().limit((int) Math.min(total - offset, BATCH_BYTES)));
+                receiver.write(buffer.flip());
+            }
+            receiver.complete();
+        }
+    }
+
+    /** Releases the disk. */
+    @Override
+    public void close() {
+        storage.close();
+    }
+}
