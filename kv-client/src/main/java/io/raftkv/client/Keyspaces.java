@@ -7,6 +7,7 @@ import io.raftkv.client.proto.raftkv.KeyspacePlan;
 import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.OkToStopRequest;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import java.util.List;
@@ -136,6 +137,28 @@ public final class Keyspaces {
                 KeyspacesGrpc.getDrainMethod(), request.setDryRun(isDryRun).build());
     }
 
+    /** Like {@link #drain}, for a machine that is to be removed: a replica that no other machine can take is given up, unless it is the last one. */
+    public List<String> drainToShrink(String machine) {
+        var request = DrainMachineRequest.newBuilder().setMachine(machine).setShrink(true);
+        return change(
+                KeyspacesGrpc.getDrainMethod(), request.setDryRun(isDryRun).build());
+    }
+
+    /**
+     * Why a machine must not go down now; empty if every keyspace, including the first, keeps a majority of current replicas
+     * without it. The answer holds for one machine at a time.
+     *
+     * @param restart whether it will return with its data. A keyspace that is too small to go on without it may then pause
+     */
+    public List<String> obstaclesToStop(String machine, boolean restart) {
+        var request = OkToStopRequest.newBuilder()
+                .setMachine(machine)
+                .setRestart(restart)
+                .build();
+        return List.copyOf(Blocking.join(client.send(KeyspacesGrpc.getOkToStopMethod(), request, Kind.READ))
+                .getObstaclesList());
+    }
+
     /** Lets a drained machine have replicas again. */
     public List<String> undrain(String machine) {
         var request = DrainMachineRequest.newBuilder().setMachine(machine).setUndo(true);
@@ -157,6 +180,22 @@ public final class Keyspaces {
     public KeyspaceOverview overview(String name) {
         var request = KeyspaceStatusRequest.newBuilder().setName(name).build();
         return KeyspaceOverview.of(Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, Kind.READ)));
+    }
+
+    /** Like {@link #overview}, with the alarms, for which the cluster asks all its machines. */
+    public KeyspaceOverview overviewWithAlarms(String name) {
+        var request = KeyspaceStatusRequest.newBuilder()
+                .setName(name)
+                .setWithAlarms(true)
+                .build();
+        return KeyspaceOverview.of(Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, Kind.READ)));
+    }
+
+    /** Like {@link #overview}, as far as one machine knows. Needs no majority, and may be out of date. */
+    public KeyspaceOverview localOverview(String name) {
+        var request = KeyspaceStatusRequest.newBuilder().setName(name).build();
+        return KeyspaceOverview.of(
+                Blocking.join(client.send(KeyspacesGrpc.getLocalStatusMethod(), request, Kind.LOCAL_READ)));
     }
 
     private <Q> List<String> change(MethodDescriptor<Q, KeyspacePlan> method, Q request) {

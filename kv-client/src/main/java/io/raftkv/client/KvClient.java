@@ -550,6 +550,11 @@ public final class KvClient implements AutoCloseable {
                 .run(connections.only(endpoint).channel(0), login == null ? "" : Blocking.join(login.token()));
     }
 
+    /** Saves and restores any keyspace. */
+    public Backups backups() {
+        return new Backups(this, connections);
+    }
+
     /** Closes the connections. Open requests fail at once; the outcome of open writes is unknown. */
     @Override
     public void close() {

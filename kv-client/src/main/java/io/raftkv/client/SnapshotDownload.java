@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -42,17 +43,31 @@ final class SnapshotDownload {
      * @throws IOException if the output fails
      */
     SnapshotResult run(Channel channel, String token) throws IOException {
-        var version = "";
+        return run(
+                withHeaders(channel, token, ""),
+                MaintenanceGrpc.getSnapshotMethod(),
+                SnapshotRequest.getDefaultInstance());
+    }
+
+    /** Adds a token and the name of a keyspace to all calls, unless they are empty. */
+    static Channel withHeaders(Channel channel, String token, String keyspace) {
         var headers = new Metadata();
         if (!token.isEmpty()) {
             headers.put(UnaryCall.TOKEN, token);
         }
+        if (!keyspace.isEmpty()) {
+            headers.put(KeyspaceCheck.HEADER, keyspace);
+        }
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /** The same with any method that sends a snapshot. */
+    <Q> SnapshotResult run(Channel channel, MethodDescriptor<Q, SnapshotResponse> method, Q request)
+            throws IOException {
+        var version = "";
         try {
-            Iterator<SnapshotResponse> parts = ClientCalls.blockingServerStreamingCall(
-                    ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
-                    MaintenanceGrpc.getSnapshotMethod(),
-                    CallOptions.DEFAULT,
-                    SnapshotRequest.getDefaultInstance());
+            Iterator<SnapshotResponse> parts =
+                    ClientCalls.blockingServerStreamingCall(channel, method, CallOptions.DEFAULT, request);
             while (parts.hasNext()) {
                 var part = parts.next();
                 version = part.getVersion();

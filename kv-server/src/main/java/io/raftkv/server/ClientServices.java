@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.BindableService;
 import io.raftkv.server.api.AuthService;
 import io.raftkv.server.api.Authentication;
+import io.raftkv.server.api.BackupService;
 import io.raftkv.server.api.ClientPorts;
 import io.raftkv.server.api.ElectionService;
 import io.raftkv.server.api.KvService;
@@ -47,6 +48,7 @@ final class ClientServices {
     private final PasswordWorker passwords;
     private final Logins logins;
     private final Authentication authentication;
+    private final AuthCopy firstUsers;
 
     /**
      * The services of a replica. Adds everything that must be closed to {@code parts}.
@@ -60,6 +62,7 @@ final class ClientServices {
         this.allowance = replica.allowance();
         this.level = new CommonLevel(replica.node(), replica.requests());
         this.parts = parts;
+        this.firstUsers = firstUsers;
         this.leaderRequired = parts.add(new LeaderRequired(
                 allowance.chores(),
                 () -> replica.node().status().leader() != 0,
@@ -70,13 +73,20 @@ final class ClientServices {
                 replica.requests(), replica.store(), logins, config.auth().commonNames(), firstUsers);
     }
 
+    /** Checks callers against the users of this keyspace. */
+    Authentication authentication() {
+        return authentication;
+    }
+
     /**
      * Opens all services. May be called once.
      *
      * @param aboutTheCluster the services that differ between the first keyspace and the others
      * @param isRetiring whether this member is about to be removed, and so must turn clients away from the data
+     * @param ofFirstKeyspace checks those who back up the whole cluster
      */
-    List<BindableService> open(List<BindableService> aboutTheCluster, BooleanSupplier isRetiring) {
+    List<BindableService> open(
+            List<BindableService> aboutTheCluster, BooleanSupplier isRetiring, Authentication ofFirstKeyspace) {
         var maintenance = new MaintenanceService(
                 replica.node(), replica.store(), replica.requests(), replica.alarms(), allowance.registry());
         var aboutUsers = new AuthService(
@@ -86,7 +96,10 @@ final class ClientServices {
         var always = Stream.concat(Stream.of(maintenance), aboutTheCluster.stream())
                 .map(authentication::on)
                 .map(leaderRequired::on);
-        return Stream.concat(untilRetired, always).toList();
+        var backup = ofFirstKeyspace.on(new BackupService(replica.node(), maintenance, firstUsers));
+        return Stream.of(untilRetired, always, Stream.of(backup))
+                .flatMap(each -> each)
+                .toList();
     }
 
     private Stream<BindableService> aboutTheData() {

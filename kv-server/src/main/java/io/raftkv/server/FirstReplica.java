@@ -9,6 +9,7 @@ import io.raftkv.raft.node.TraceFile;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.server.api.Authentication;
 import io.raftkv.server.api.ClusterService;
 import io.raftkv.server.api.KeyspacesService;
 import io.raftkv.server.api.WaitingPorts;
@@ -16,7 +17,6 @@ import io.raftkv.server.auth.AuthCopy;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.keyspace.FirstKeyspace;
-import io.raftkv.server.keyspace.KeyspaceAdmin;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.CommonLevel;
@@ -46,6 +46,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -53,6 +54,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * This machine's replica of the keyspace that every cluster has. The members of that keyspace are the cluster's
@@ -82,6 +84,7 @@ final class FirstReplica {
     private final Handover handover;
     private final RemovalWatch removalWatch;
     private final RetirementWatch retirementWatch;
+    private final ClientServices clientServices;
 
     /**
      * Opens the data and takes part in the cluster. At the first start, waits for the other founders. Adds everything
@@ -110,6 +113,7 @@ final class FirstReplica {
         this.handover = new Handover(node, machine.clock(), config.timers().electionTimeout());
         this.removalWatch = new RemovalWatch(node, directory, identity, machine.peers());
         this.retirementWatch = new RetirementWatch(node, replica.store(), handover, machine.clock());
+        this.clientServices = new ClientServices(config, replica, machine.tokens(), AuthCopy.NONE, parts);
         followMembers();
     }
 
@@ -213,16 +217,23 @@ final class FirstReplica {
         parts.repeat("peer-url-watch", PeerUrlWatch.BETWEEN_LOOKS, PeerUrlWatch.BETWEEN_LOOKS, urlWatch::look);
     }
 
-    /**
-     * Opens the services for clients. May be called once.
-     *
-     * @throws StartRefusedException if the flags ask to compare the data with that of the other members, and it differs
-     */
-    List<BindableService> openServices() {
+    /** Opens the services for clients. May be called once. */
+    List<BindableService> openServices(KeyspacesService keyspaces) {
         var cluster = new ClusterService(directory, changes, replica.store());
-        var keyspaces = new KeyspacesService(new KeyspaceAdmin(withCatalog()));
-        var services = new ClientServices(config, replica, machine.tokens(), AuthCopy.NONE, parts)
-                .open(List.of(cluster, keyspaces), retirementWatch::isRetiring);
+        return clientServices.open(List.of(cluster, keyspaces), retirementWatch::isRetiring, authentication());
+    }
+
+    /** Checks callers against the users of the first keyspace. */
+    Authentication authentication() {
+        return clientServices.authentication();
+    }
+
+    /**
+     * Begins to compare the data with that of the other members, as far as the flags ask for it.
+     *
+     * @throws StartRefusedException if they ask for it at the start, and it differs
+     */
+    void checkForCorruption() {
         var hashes = new PeerHashSurvey(
                 identity.clusterId(),
                 () -> PeerUrls.except(
@@ -233,7 +244,6 @@ final class FirstReplica {
         if (config.upkeep().initialCorruptCheck()) {
             InitialCorruptCheck.run(corruptionCheck, replica.requests(), identity);
         }
-        return services;
     }
 
     /** This replica as the control plane sees it. */
@@ -250,8 +260,9 @@ final class FirstReplica {
         return directory;
     }
 
-    Map<String, HttpPage> healthPages() {
-        return replica.healthPages(requestTimeout);
+    /** See {@link KeyspaceReplica#healthPages}. */
+    Map<String, HttpPage> healthPages(Supplier<SortedMap<String, String>> troubles) {
+        return replica.healthPages(requestTimeout, troubles);
     }
 
     Handover handover() {

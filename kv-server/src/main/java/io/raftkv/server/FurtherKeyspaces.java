@@ -6,12 +6,15 @@ import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.SystemEnvironment;
 import io.raftkv.server.api.Forwarder;
+import io.raftkv.server.api.KeyspacesService;
 import io.raftkv.server.api.LocalKeyspaces;
 import io.raftkv.server.api.ObservedCalls;
 import io.raftkv.server.api.Routes;
 import io.raftkv.server.api.Whereabouts;
+import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.keyspace.ControlPlane;
 import io.raftkv.server.keyspace.ControlSettings;
+import io.raftkv.server.keyspace.KeyspaceAdmin;
 import io.raftkv.server.keyspace.Launch;
 import io.raftkv.server.members.Handover;
 import io.raftkv.server.store.OrderedStore;
@@ -50,6 +53,8 @@ final class FurtherKeyspaces {
     private final Routes routes;
     private final HostedReplicas replicas;
     private final ControlPlane control;
+    private final ReplicaHealth health;
+    private final KeyspacesService service;
 
     /** Guarded by this object's lock, like the next field. */
     private final Set<FurtherReplica> running = new HashSet<>();
@@ -97,7 +102,14 @@ final class FurtherKeyspaces {
                         machine.clock())
                 .withSharedThreads();
         this.replicas = parts.add(new HostedReplicas(machine, environment, this::open));
-        replicas.openIfExists();
+        var prepared =
+                new PreparedStores(replicas::rocks, catalog, config.limits().maxRequestBytes());
+        replicas.openIfExists().forEach(prepared::discardUnlessListed);
+        this.health = new ReplicaHealth(machine, catalog, whereabouts);
+        parts.add(health.include(Catalog.FIRST_NAME, first.replica()));
+        var admin = new KeyspaceAdmin(catalog, health);
+        this.service = new KeyspacesService(admin, prepared);
+        machine.discovery().open(admin, health);
         catalog.store().onCatalogChange(this::passOnSettings);
         var unused = catalog.node().read().whenComplete((index, noLeader) -> caughtUp());
         this.control = parts.add(ControlPlane.start(
@@ -150,9 +162,18 @@ final class FurtherKeyspaces {
         var replica = new FurtherReplica(machine, whereabouts, launch, store, allowance, onWrite, parts);
         enrol(replica);
         parts.add(() -> dismiss(replica));
-        parts.add(local.serve(
-                replica.openServices(first.directory(), first.replica().store()::auth), observer));
+        parts.add(health.include(launch.keyspace().name(), replica.replica()));
+        parts.add(local.serve(replica.openServices(first), observer));
         return replica.node();
+    }
+
+    /** Lets operators manage the keyspaces. */
+    KeyspacesService service() {
+        return service;
+    }
+
+    ReplicaHealth health() {
+        return health;
     }
 
     Routes routes() {

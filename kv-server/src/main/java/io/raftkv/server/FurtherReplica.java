@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -178,6 +179,10 @@ final class FurtherReplica {
                 .toList();
     }
 
+    KeyspaceReplica replica() {
+        return replica;
+    }
+
     RaftNode<?> node() {
         return replica.node();
     }
@@ -185,22 +190,26 @@ final class FurtherReplica {
     /**
      * Opens the services for clients, and tells the keyspace where they are. May be called once.
      *
-     * @param machines the members of the first keyspace
-     * @param firstAuth the users and roles of the first keyspace
+     * @param first has the machines, and the users that the keyspace may have to copy
      */
-    ServedKeyspace openServices(MemberDirectory machines, Supplier<AuthState> firstAuth) {
+    ServedKeyspace openServices(FirstReplica first) {
         var urls = config.keyspaces().advertisedFor(name, config.client().advertise(), whereabouts::isMachine);
         var announcement = new MemberAnnouncement(
                 replica.requests(), self, machine.identity().name(), urls);
         parts.retry("announcement", Duration.ofSeconds(1), announcement::attempt);
         var members = new MemberDirectory(replica.node(), replica.requests(), Map.of());
         var services = new ClientServices(
-                        config, replica, machine.tokens().forKeyspace(clusterId), firstUsers(firstAuth), parts)
+                        config,
+                        replica,
+                        machine.tokens().forKeyspace(clusterId),
+                        firstUsers(first.replica().store()::auth),
+                        parts)
                 .open(
                         List.of(
-                                new ReplicasService(name, members, machines, replica.store()),
+                                new ReplicasService(name, members, first.directory(), replica.store()),
                                 KeyspacesService.of(name)),
-                        () -> false);
+                        () -> false,
+                        first.authentication());
         var calls = new LongAdder();
         parts.add(new KeyspaceMeters(
                 machine.meters().registry(), name, replica.node(), replica.store(), replica.quota(), calls));
@@ -209,7 +218,7 @@ final class FurtherReplica {
                 clusterId,
                 replica.node()::status,
                 services.stream().map(rateLimit::on).toList(),
-                new HttpEndpoints(replica.healthPages(requestTimeout)),
+                new HttpEndpoints(replica.healthPages(requestTimeout, TreeMap::new)),
                 calls);
     }
 

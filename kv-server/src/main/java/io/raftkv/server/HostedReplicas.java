@@ -8,8 +8,11 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.keyspace.Launch;
 import io.raftkv.server.keyspace.LocalReplicas;
+import io.raftkv.server.keyspace.NamedEnvironment;
+import io.raftkv.server.members.FormerData;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.rocksdb.SharedRocks;
 import io.raftkv.server.upkeep.DiskUse;
@@ -23,6 +26,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,7 +81,8 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     private final Map<Replica, OpenParts> running = new HashMap<>();
     private final Map<Replica, RaftNode<?>> nodes = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
-    private @Nullable Shared shared;
+    private volatile @Nullable Shared shared;
+    private boolean isClosed;
 
     /**
      * Opens nothing yet.
@@ -92,17 +97,40 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     }
 
     /**
-     * Recovers the shared storage, if this machine has ever had a replica.
+     * Recovers the shared storage, if this machine has ever had a replica. If it is damaged, no replica can run, and it is
+     * moved aside: the first keyspace goes on, and the cluster replaces those that have a majority elsewhere.
      *
-     * @throws StorageException if it cannot be used
+     * @return the ids of the stores that were {@linkplain PreparedStores prepared} before
+     * @throws StorageException if it cannot be used for another reason
      */
-    void openIfExists() {
-        if (Files.exists(directory)) {
-            open();
+    List<Long> openIfExists() {
+        try {
+            return Files.exists(directory)
+                    ? open().rocks().ids().headSet(0L).stream().toList()
+                    : List.of();
+        } catch (StorageException e) {
+            if (!e.isLostData()) {
+                throw e;
+            }
+            Path aside = FormerData.moveKeyspacesAside(machine.config().dataDir());
+            LOG.error(
+                    "the storage of the keyspaces is damaged, and was moved aside; the cluster replaces its replicas. If kvctl"
+                            + " keyspace list shows one without a majority, use kvutl recover --save on that directory to={} cause={}",
+                    aside,
+                    String.valueOf(e.getMessage()).replaceFirst("(\\. Rebuild |; stop this server).*", ""));
+            return List.of();
         }
     }
 
-    private Shared open() {
+    /** The database of all stores. Any thread may call it. */
+    SharedRocks rocks() {
+        return open().rocks();
+    }
+
+    private synchronized Shared open() {
+        if (isClosed) {
+            throw new CancellationException("the server is stopping");
+        }
         if (shared == null) {
             var parts = new OpenParts();
             try {
@@ -163,6 +191,18 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         }
     }
 
+    /** The store gets its id last, so an interruption leaves it for the next attempt. */
+    @Override
+    public boolean adopt(Launch founder) {
+        var storage = shared;
+        long origin = founder.keyspace().origin();
+        if (storage == null || !storage.rocks().ids().contains(origin)) {
+            return false;
+        }
+        storage.host().create(founder.replica(), StoreRestore.logStart(founder.configuration()));
+        return storage.rocks().rename(origin, founder.replica().server());
+    }
+
     @Override
     public RaftNode<?> start(Launch launch) {
         var storage = open();
@@ -171,9 +211,15 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         try {
             var hosted = launch.environment(storage.host().environmentOf(replica));
             var store = parts.add(storage.rocks().store(replica.server()));
-            var node = opener.open(launch, hosted, storage.chores(), store, storage.freeSpace()::written, parts);
+            var node = opener.open(
+                    launch,
+                    hosted,
+                    new NamedEnvironment(storage.chores(), launch.keyspace().name(), Duration.ZERO),
+                    store,
+                    storage.freeSpace()::written,
+                    parts);
             var unused = node.failure().whenComplete((none, cause) -> {
-                if (isOfTheDisk(RaftNode.causeOf(cause))) {
+                if (isOfTheDisk(RaftNode.causeOf(cause), storage.rocks())) {
                     fail(cause);
                 }
             });
@@ -187,10 +233,11 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     }
 
     /** Whether the file system or RocksDB has reported an error. Wrong contents concern only one replica. */
-    private static boolean isOfTheDisk(Throwable failure) {
-        return failure instanceof StorageException
+    private static boolean isOfTheDisk(Throwable failure, SharedRocks rocks) {
+        return failure instanceof StorageException ofStorage
                 && failure.getCause() != null
-                && !(failure.getCause() instanceof InvalidProtocolBufferException);
+                && !(failure.getCause() instanceof InvalidProtocolBufferException)
+                && (!ofStorage.isLostData() || rocks.hasFailed());
     }
 
     @Override
@@ -233,6 +280,9 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     /** Stops all replicas at the same time, because each waits for the disk. */
     @Override
     public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
         nodes.clear();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             running.values().forEach(parts -> threads.execute(parts::close));

@@ -27,7 +27,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * This machine's replica of one keyspace, whether the first or a further one: its store, the node that applies the log
@@ -92,7 +94,7 @@ record KeyspaceReplica(
             Allowance allowance,
             OpenParts parts) {
         store.compaction().start(allowance.environment());
-        var quota = new SpaceQuota(quotaBytes, store::sizeInBytes);
+        var quota = new SpaceQuota(quotaBytes, store::sizeInBytes, store.compaction());
         var requests = new ReplicatedStore(
                         node,
                         store,
@@ -114,7 +116,7 @@ record KeyspaceReplica(
         return new KeyspaceReplica(allowance, node, store, requests, quota, alarms, headers);
     }
 
-    /** Without a majority, a member that has crashed cannot apply its log again. Only its store can be recovered. */
+    /** Without a majority, a member that has crashed cannot apply its log again, and serves only what its store has. */
     static void flushRegularly(Runnable flush, OpenParts parts) {
         parts.repeat("store-flush", Duration.ofMinutes(1), Duration.ofMinutes(1), () -> {
             flush.run();
@@ -136,11 +138,12 @@ record KeyspaceReplica(
      * The pages {@code /health}, {@code /livez} and {@code /readyz}.
      *
      * @param patience how long a check may take
+     * @param troubles the other keyspaces that cannot take writes, with the reasons
      */
-    Map<String, HttpPage> healthPages(Duration patience) {
+    Map<String, HttpPage> healthPages(Duration patience, Supplier<SortedMap<String, String>> troubles) {
         var health = new MemberHealth(node, store);
         var pages = new HashMap<>(ProbePage.pages(health, patience));
-        pages.put("/health", new HealthPage(health, patience));
+        pages.put("/health", new HealthPage(health, patience, troubles));
         return pages;
     }
 }

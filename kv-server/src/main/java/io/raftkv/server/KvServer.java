@@ -25,9 +25,15 @@ import io.raftkv.server.observe.Meters;
 import io.raftkv.server.observe.MetricsPage;
 import io.raftkv.server.observe.Version;
 import io.raftkv.server.observe.VersionPage;
+import io.raftkv.server.recovery.ForcedCluster;
+import io.raftkv.server.recovery.StoppedMember;
 import io.raftkv.server.store.rocksdb.RocksStore;
 import io.raftkv.server.upkeep.CertificateExpiry;
 import io.raftkv.server.upkeep.HeapReturn;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -105,6 +111,8 @@ public final class KvServer implements AutoCloseable {
         var monitoring = new Monitoring(config, parts);
         var peerClient = new PeerClient(config.peerSecurity());
         var waitingPorts = parts.add(new WaitingPorts(config));
+        requireAccess(config.dataDir());
+        ForcedCluster.prepare(config, peerClient, waitingPorts::show);
         var enrolment = new Enrolment(config, peerClient, waitingPorts::show);
         if (!enrolment.hasData()) {
             enrolment.checkFounder();
@@ -125,15 +133,31 @@ public final class KvServer implements AutoCloseable {
 
         var first = new FirstReplica(machine, enrolment, waitingPorts, parts);
         var node = first.replica().node();
-        var services = first.openServices();
+        first.checkForCorruption();
         var observer = monitoring.start(meters, node, peerClient, clock);
         var further = new FurtherKeyspaces(machine, first, local, observer, parts);
+        var services = first.openServices(further.service());
         waitingPorts.close();
-        var ports = parts.add(
-                ClientPorts.open(config, services, pages(first, machine), budget, observer, further.routes()));
+        var ports = parts.add(ClientPorts.open(
+                config, services, pages(first, further.health(), machine), budget, observer, further.routes()));
         Practice.begin(config, ports, parts);
         logStart(config, identity, node);
         return new KvServer(parts, identity, first, further);
+    }
+
+    /** Data that this user may not read would look as if it were missing. */
+    private static void requireAccess(Path dataDir) {
+        try {
+            StoppedMember.requireAccess(dataDir, AccessMode.READ, AccessMode.WRITE);
+        } catch (AccessDeniedException denied) {
+            throw new StartRefusedException(
+                    "the server's user may not read and write " + denied.getFile()
+                            + ". Start the server as the owner of its data, or give all of " + dataDir
+                            + " to this user (chown -R)",
+                    denied);
+        } catch (IOException other) {
+            LOG.debug("could not check the permissions; opening the data will name the cause", other);
+        }
     }
 
     /** Fails with the same exception as the first of them that fails. */
@@ -191,10 +215,11 @@ public final class KvServer implements AutoCloseable {
         return new AdjustableClock(System::nanoTime);
     }
 
-    private static HttpEndpoints pages(FirstReplica first, ThisMachine machine) {
-        var pages = new HashMap<>(first.healthPages());
+    private static HttpEndpoints pages(FirstReplica first, ReplicaHealth health, ThisMachine machine) {
+        var pages = new HashMap<>(first.healthPages(health::troubles));
         pages.put("/version", new VersionPage(Version.API, Version.own(), Commit.id()));
         pages.put("/metrics", new MetricsPage(machine.meters()));
+        machine.meters().beforeEachScrape(health::updateMeters);
         if (machine.clock() instanceof AdjustableClock adjustable) {
             pages.put(ClockPage.PATH, new ClockPage(adjustable));
         }

@@ -200,7 +200,6 @@ class ExistingSettingsTest {
     @CsvSource(delimiter = '|', textBlock = """
             --wal-dir=/fast           | --wal-dir '/fast' is not supported: the log is in the data directory; use a symbolic link to move it
             --host-whitelist=db1      | --host-whitelist 'db1' is not supported: requests are accepted for every host name
-            --force-new-cluster       | --force-new-cluster 'true' is not supported: restore a snapshot with kvutl instead
             --peer-crl-file=revoked   | --peer-crl-file 'revoked' is not supported: revoked certificates of members are still accepted
             """)
     void whatWouldBeTrustedInVainIsRefused(String flag, String message) {

@@ -1,6 +1,7 @@
 package io.raftkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,6 +10,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftkv.client.Delete;
+import io.raftkv.client.KeyRange;
+import io.raftkv.client.Put;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
@@ -60,6 +64,37 @@ class FullDiskTest {
     void unmount() throws Exception {
         if (Files.getFileStore(directory).name().equals("raft-kv-test")) {
             assertThat(run("umount", directory.toString())).isZero();
+        }
+    }
+
+    @Test
+    void keyspaceFreesItsSpaceBesideANeighborThatIsLargerThanTheFreeSpace() throws Exception {
+        assertThat(run("mount", "-o", "remount,size=" + 4 * DISK_BYTES, directory.toString()))
+                .isZero();
+        try (var cluster = new OperatedCluster(directory, 1)) {
+            cluster.start(1);
+            cluster.kvctl(1, "keyspace add small --replicas=1").ok();
+            cluster.kvctl(1, "keyspace add large --replicas=1").ok();
+            try (var small = cluster.client(1, "small");
+                    var large = cluster.client(1, "large")) {
+                var value = new byte[VALUE_BYTES];
+                assertThatThrownBy(() -> {
+                            for (int i = 0; i < 1_000; i++) {
+                                random.nextBytes(value);
+                                (i % 3 == 0 ? small : large)
+                                        .put(Put.of(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(value)));
+                            }
+                        })
+                        .hasMessageContaining("space exceeded");
+                long before = free();
+
+                long revision = small.delete(Delete.of(KeyRange.all())).header().revision();
+                cluster.kvctl(1, "--keyspace=small compaction --physical " + revision)
+                        .ok();
+
+                assertThat(free()).isGreaterThan(before + 30);
+                await().ignoreExceptions().until(() -> large.put("after", "") != null);
+            }
         }
     }
 

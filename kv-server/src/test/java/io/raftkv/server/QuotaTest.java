@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
+import io.raftkv.client.Put;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
@@ -72,6 +74,28 @@ class QuotaTest {
                 assertThat(put(place.endpoint().toString())).isEqualTo("OK");
             }
             assertThat(etcdctl("", all, "alarm", "list")).isEmpty();
+        }
+    }
+
+    @Test
+    void versionsThatACompactionHasFreedDoNotFillTheQuota() {
+        var place = TestServers.place("n1");
+        try (var servers = new TestServers(directory);
+                var client = TestServers.client(List.of(place))) {
+            servers.set(new ServerConfig.Upkeep(3 * QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
+            servers.form(List.of(place));
+            var value = new byte[VALUE_BYTES];
+            for (int round = 0; round < 10; round++) {
+                long revision = 0;
+                for (int key = 0; key < 10; key++) {
+                    random.nextBytes(value);
+                    revision = client.put(Put.of(ByteString.copyFromUtf8("k" + key), ByteString.copyFrom(value)))
+                            .header()
+                            .revision();
+                }
+                client.compact(revision);
+            }
+            assertThat(client.alarmList().alarms()).isEmpty();
         }
     }
 

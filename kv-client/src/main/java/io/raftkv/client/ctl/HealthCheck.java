@@ -54,7 +54,8 @@ final class HealthCheck {
         return new EndpointHealth(endpoint, took, problem == null ? alarms(client) : problem);
     }
 
-    private static @Nullable String failureOfRead(KvClient client) {
+    /** Why a linearizable read fails; null if a majority confirms it. */
+    static @Nullable String failureOfRead(KvClient client) {
         try {
             client.get(READ);
             return null;

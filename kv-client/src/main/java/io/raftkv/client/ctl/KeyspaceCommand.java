@@ -1,11 +1,15 @@
 package io.raftkv.client.ctl;
 
+import io.raftkv.client.KeyspaceOverview;
 import io.raftkv.client.Keyspaces;
 import io.raftkv.client.KvClient;
+import io.raftkv.client.KvException;
+import io.raftkv.client.UnavailableException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -19,18 +23,18 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code kvctl keyspace ...}. */
 @Command(
         name = "keyspace",
-        description = "Adds, changes, moves and removes keyspaces. These commands ignore --keyspace.")
+        description = "Adds, changes, moves, restores and removes keyspaces. These commands ignore --keyspace.")
 final class KeyspaceCommand implements Runnable {
-    private static final String NAME = "The name of the keyspace.";
+    static final String NAME = "The name of the keyspace.";
     private static final String MACHINE = "The name or hexadecimal id of a member.";
-    private static final String REPLICAS = "The number of machines that have its data, from 1 to 7.";
-    private static final String QUOTA =
+    static final String REPLICAS = "The number of machines that have its data, from 1 to 7.";
+    static final String QUOTA =
             "The maximum size of its store, such as 2GiB, or \"default\" for that of the first keyspace.";
-    private static final String RATE = "The requests per second that each replica admits, or 0 for no limit.";
+    static final String RATE = "The requests per second that each replica admits, or 0 for no limit.";
     private static final String COPY_AUTH =
             "Start it with a copy of the users and roles of the first keyspace. Without this,"
                     + " it is open to everyone.";
-    private static final String NO_WAIT = "Return at once. The cluster finishes the work by itself.";
+    static final String NO_WAIT = "Return at once. The cluster finishes the work by itself.";
 
     private final Kvctl kvctl;
 
@@ -65,8 +69,14 @@ final class KeyspaceCommand implements Runnable {
         }
     }
 
-    KeyspaceCommand(Kvctl kvctl) {
+    private KeyspaceCommand(Kvctl kvctl) {
         this.kvctl = kvctl;
+    }
+
+    static CommandLine of(Kvctl kvctl) {
+        return new CommandLine(new KeyspaceCommand(kvctl))
+                .addSubcommand(new KeyspaceRestoreCommand(kvctl))
+                .addSubcommand(new KeyspaceRecoverCommand(kvctl));
     }
 
     @Override
@@ -140,7 +150,7 @@ final class KeyspaceCommand implements Runnable {
     @Command(description = "Lists the keyspaces, except the first one.")
     int list() {
         try (var client = kvctl.connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl, Style.SIMPLE).list(client.keyspaces().overview(""));
+            new KeyspaceOutput(kvctl, Style.SIMPLE).list(overview(client, ""));
         }
         return 0;
     }
@@ -150,9 +160,27 @@ final class KeyspaceCommand implements Runnable {
             @Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "", description = "Default: all")
                     String name) {
         try (var client = kvctl.connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl, Style.TABLE).status(client.keyspaces().overview(name));
+            new KeyspaceOutput(kvctl, Style.TABLE).status(overview(client, name));
         }
         return 0;
+    }
+
+    private KeyspaceOverview overview(KvClient client, String name) {
+        try {
+            return client.keyspaces().overviewWithAlarms(name);
+        } catch (UnavailableException noMajority) {
+            KeyspaceOverview local;
+            try {
+                local = client.keyspaces().localOverview(name);
+            } catch (KvException neither) {
+                throw noMajority;
+            }
+            spec.commandLine()
+                    .getErr()
+                    .println("WARNING: no majority of the members answers. This is the local state of one"
+                            + " machine, and may be out of date; see kvctl diagnose");
+            return local;
+        }
     }
 
     @Command(description = "Deletes a keyspace and all its data.")
@@ -199,11 +227,16 @@ final class KeyspaceCommand implements Runnable {
     @Command(description = "Moves all replicas away from a machine, and shows the progress. It then gets no new ones.")
     int drain(
             @Parameters(paramLabel = "MACHINE", description = MACHINE) String machine,
+            @Option(
+                            names = "--shrink",
+                            description =
+                                    "Give up a replica that no other machine can take, unless it is the last one. For a machine that is to be removed.")
+                    boolean shrinks,
             @Option(names = "--no-wait", description = NO_WAIT) boolean noWait,
             @Mixin DryRun dryRun)
             throws InterruptedException {
         try (var client = kvctl.connectToFirstKeyspace()) {
-            if (change(client, dryRun, all -> all.drain(machine)) && !noWait) {
+            if (change(client, dryRun, all -> shrinks ? all.drainToShrink(machine) : all.drain(machine)) && !noWait) {
                 output().done(progress(client).untilDrained(machine));
             }
         }

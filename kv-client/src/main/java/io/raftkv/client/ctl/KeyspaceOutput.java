@@ -40,9 +40,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
         } else {
             print(
                     KEYSPACE,
-                    all.list().keyspaces().stream()
-                            .map(each -> row(each, rateOf(each, all)))
-                            .toList());
+                    all.list().keyspaces().stream().map(each -> row(each, all)).toList());
         }
     }
 
@@ -86,10 +84,11 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
         kvctl.println(Json.quote(name) + " : " + Json.quote(value));
     }
 
-    private static List<String> row(Keyspace keyspace, int rate) {
+    private static List<String> row(Keyspace keyspace, KeyspaceOverview all) {
+        int rate = rateOf(keyspace, all);
         return List.of(
                 keyspace.name(),
-                conditionOf(keyspace),
+                conditionOf(keyspace, all),
                 keyspace.leader(),
                 keyspace.replicas().stream()
                         .sorted(Comparator.comparing(Replica::machine))
@@ -116,15 +115,15 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
     }
 
     private static Json writeKeyspaces(Json json, KeyspaceOverview all) {
-        return json.objects("keyspaces", all.list().keyspaces(), (each, its) -> write(each, its, rateOf(its, all)));
+        return json.objects("keyspaces", all.list().keyspaces(), (each, its) -> write(each, its, all));
     }
 
-    private static void write(Json json, Keyspace keyspace, int rate) {
+    private static void write(Json json, Keyspace keyspace, KeyspaceOverview all) {
         json.string("name", keyspace.name())
-                .string("condition", conditionOf(keyspace))
+                .string("condition", conditionOf(keyspace, all))
                 .number("wanted_replicas", keyspace.wantedReplicas())
                 .number("quota_bytes", keyspace.quotaBytes())
-                .number("rate", rate)
+                .number("rate", rateOf(keyspace, all))
                 .string("leader", keyspace.leader())
                 .objects(
                         "replicas",
@@ -146,7 +145,11 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
                 .number("leaders", machine.leaders());
     }
 
-    private static String conditionOf(Keyspace keyspace) {
+    private static String conditionOf(Keyspace keyspace, KeyspaceOverview all) {
+        var alarms = all.alarms().getOrDefault(keyspace.name(), List.of());
+        if (!alarms.isEmpty() && keyspace.condition() != KeyspaceList.Condition.NO_MAJORITY) {
+            return alarms.contains("CORRUPT") ? "corrupt" : "full";
+        }
         return keyspace.condition().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 

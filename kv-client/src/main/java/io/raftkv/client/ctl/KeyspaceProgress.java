@@ -77,6 +77,31 @@ final class KeyspaceProgress {
         }
     }
 
+    String untilCopied(String name) throws InterruptedException {
+        while (true) {
+            KeyspaceList status = look(name);
+            Keyspace keyspace = status.keyspaces().getFirst();
+            tell(keyspace);
+            long places = status.machines().stream()
+                    .filter(each -> Set.of("up", "unknown").contains(each.health()) && !each.draining())
+                    .map(each -> each.failureDomain().isEmpty() ? each.id() : each.failureDomain())
+                    .distinct()
+                    .count();
+            if (keyspace.condition() == Condition.NO_MAJORITY) {
+                throw new LostException(
+                        "keyspace " + name + " was restored, but has no majority; see kvctl keyspace status " + name);
+            }
+            if (keyspace.condition() != Condition.STARTING
+                    && keyspace.replicas().stream()
+                                    .filter(each -> each.state().equals("voter"))
+                                    .count()
+                            >= Math.min(places, keyspace.wantedReplicas())) {
+                return servesOn(keyspace);
+            }
+            pause();
+        }
+    }
+
     String untilDrained(String name) throws InterruptedException {
         while (true) {
             KeyspaceList status = look("");

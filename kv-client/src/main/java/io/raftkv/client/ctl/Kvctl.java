@@ -189,7 +189,7 @@ public final class Kvctl {
                 .addSubcommand(new MembersCommand(kvctl))
                 .addSubcommand(new MemberCommand(kvctl))
                 .addSubcommand(new MoveLeaderCommand(kvctl))
-                .addSubcommand(new KeyspaceCommand(kvctl))
+                .addSubcommand(KeyspaceCommand.of(kvctl))
                 .addSubcommand(SnapshotCommand.of(kvctl))
                 .addSubcommand(new UserCommand(kvctl))
                 .addSubcommand(new RoleCommand(kvctl))
@@ -229,7 +229,11 @@ public final class Kvctl {
 
     /** Connects without {@code --keyspace}. */
     KvClient connectToFirstKeyspace() {
-        return connect(endpoints, tls.config(), credentials(), "");
+        return connectToFirstKeyspace(endpoints);
+    }
+
+    KvClient connectToFirstKeyspace(List<Endpoint> others) {
+        return connect(others, tls.config(), credentials(), "");
     }
 
     Duration timeout() {

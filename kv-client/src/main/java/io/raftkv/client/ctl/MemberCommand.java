@@ -3,9 +3,13 @@ package io.raftkv.client.ctl;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberList;
+import io.raftkv.client.UnavailableException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,6 +40,46 @@ final class MemberCommand implements Runnable {
             kvctl.format(Style.SIMPLE).members(client.memberList());
         }
         return 0;
+    }
+
+    @Command(
+            name = "ok-to-stop",
+            description = "Ends with 0 if a machine may go down now: every keyspace keeps a majority of current"
+                    + " replicas without it. Otherwise says why not. Stop only one machine after each answer.")
+    int okToStop(
+            @Parameters(paramLabel = "MACHINE", description = "The name or hexadecimal id of a member.") String machine,
+            @Option(
+                            names = "--restart",
+                            description =
+                                    "It will return with its data. Keyspaces with one or two replicas may pause until then.")
+                    boolean restart,
+            @Option(names = "--wait", paramLabel = "TIME", description = "How long to wait until it may.") @Nullable
+                    Duration wait)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + (wait == null ? 0 : wait.toNanos());
+        var told = new HashSet<String>();
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            while (true) {
+                List<String> obstacles;
+                try {
+                    obstacles = client.keyspaces().obstaclesToStop(machine, restart);
+                } catch (UnavailableException e) {
+                    obstacles = List.of("the cluster cannot tell: " + e.getMessage());
+                }
+                if (obstacles.isEmpty()) {
+                    kvctl.println(Escapes.of(machine) + " may be " + (restart ? "restarted" : "stopped"));
+                    return 0;
+                }
+                obstacles.stream()
+                        .filter(told::add)
+                        .map(Escapes::of)
+                        .forEach(spec.commandLine().getErr()::println);
+                if (System.nanoTime() - deadline >= 0) {
+                    throw new LostException(Escapes.of(machine) + " must keep running");
+                }
+                Thread.sleep(Duration.ofSeconds(1));
+            }
+        }
     }
 
     @Command(description = "Adds a member and prints the flags for starting it.")

@@ -64,7 +64,10 @@ enum CallRights {
             "etcdserverpb.Maintenance/Downgrade",
             "etcdserverpb.Maintenance/Hash",
             "etcdserverpb.Maintenance/HashKV",
-            "etcdserverpb.Maintenance/Snapshot"),
+            "etcdserverpb.Maintenance/Snapshot",
+            "raftkv.Backup/Log",
+            "raftkv.Backup/Snapshot",
+            "raftkv.Keyspaces/LocalStatus"),
 
     /**
      * Only the role root may make the call, according to the latest rights: this member first applies everything that was
@@ -94,7 +97,9 @@ enum CallRights {
             "raftkv.Keyspaces/AddWithAuth",
             "raftkv.Keyspaces/Drain",
             "raftkv.Keyspaces/Move",
+            "raftkv.Keyspaces/OkToStop",
             "raftkv.Keyspaces/Remove",
+            "raftkv.Keyspaces/Restore",
             "raftkv.Keyspaces/Set",
             "raftkv.Keyspaces/Status");
 

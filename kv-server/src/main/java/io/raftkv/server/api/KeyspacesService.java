@@ -1,5 +1,6 @@
 package io.raftkv.server.api;
 
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.DrainMachineRequest;
@@ -8,7 +9,10 @@ import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
 import io.raftkv.client.proto.raftkv.KeyspaceStatusResponse;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.OkToStopRequest;
+import io.raftkv.client.proto.raftkv.OkToStopResponse;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.RestoreKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceResponse;
@@ -25,19 +29,22 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     private final String name;
     private final @Nullable KeyspaceAdmin admin;
 
+    private final KeyspaceUpload.@Nullable Site restores;
+
     /** The service of the first keyspace. */
-    public KeyspacesService(KeyspaceAdmin admin) {
-        this(Catalog.FIRST_NAME, admin);
+    public KeyspacesService(KeyspaceAdmin admin, KeyspaceUpload.Site restores) {
+        this(Catalog.FIRST_NAME, admin, restores);
     }
 
-    private KeyspacesService(String name, @Nullable KeyspaceAdmin admin) {
+    private KeyspacesService(String name, @Nullable KeyspaceAdmin admin, KeyspaceUpload.@Nullable Site restores) {
         this.name = name;
         this.admin = admin;
+        this.restores = restores;
     }
 
     /** The service of another keyspace. */
     public static KeyspacesService of(String name) {
-        return new KeyspacesService(name, null);
+        return new KeyspacesService(name, null, null);
     }
 
     @Override
@@ -83,14 +90,43 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         serve(first -> first.status(request), observer);
     }
 
+    @Override
+    public void localStatus(KeyspaceStatusRequest request, StreamObserver<KeyspaceStatusResponse> observer) {
+        serve(first -> first.localStatus(request), observer);
+    }
+
+    @Override
+    public void okToStop(OkToStopRequest request, StreamObserver<OkToStopResponse> observer) {
+        serve(first -> first.okToStop(request), observer);
+    }
+
+    @Override
+    public StreamObserver<RestoreKeyspaceRequest> restore(StreamObserver<KeyspacePlan> observer) {
+        if (admin != null && restores != null) {
+            return new KeyspaceUpload(
+                    (ServerCallStreamObserver<KeyspacePlan>) observer, admin.as(Authentication.caller()), restores);
+        }
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(RestoreKeyspaceRequest request) {}
+
+            @Override
+            public void onError(Throwable gone) {}
+
+            @Override
+            public void onCompleted() {
+                Answers.send(notHere(), observer);
+            }
+        };
+    }
+
+    private <A> CompletableFuture<A> notHere() {
+        return CompletableFuture.failedFuture(new CatalogException(
+                CatalogException.Kind.FAILED_PRECONDITION,
+                "keyspaces are managed through the keyspace " + Catalog.FIRST_NAME + ", not through " + name));
+    }
+
     private <A> void serve(Function<KeyspaceAdmin, CompletableFuture<A>> request, StreamObserver<A> observer) {
-        Answers.send(
-                admin == null
-                        ? CompletableFuture.failedFuture(new CatalogException(
-                                CatalogException.Kind.FAILED_PRECONDITION,
-                                "keyspaces are managed through the keyspace " + Catalog.FIRST_NAME + ", not through "
-                                        + name))
-                        : request.apply(admin.as(Authentication.caller())),
-                observer);
+        Answers.send(admin == null ? notHere() : request.apply(admin.as(Authentication.caller())), observer);
     }
 }

@@ -25,6 +25,7 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.backup.EtcdDatabase;
+import io.raftkv.server.backup.WholeLog;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.Handover;
 import io.raftkv.server.observe.Health;
@@ -33,6 +34,8 @@ import io.raftkv.server.state.FrozenStore;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.upkeep.Alarms;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** The implemented part of etcd's Maintenance service. Only Alarm and MoveLeader need a quorum. */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
@@ -131,10 +134,34 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 observer);
     }
 
-    /** Sends a backup of this member's store in etcd's format, followed by its SHA-256 digest. Needs no quorum. */
+    /** Sends a backup of this member's data in etcd's format, followed by its SHA-256 digest. Needs no quorum. */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
-        snapshots.send((ServerCallStreamObserver<SnapshotResponse>) observer, ResponseMemory.current());
+        snapshot(/* allowsStale= */ true, observer);
+    }
+
+    /** Without a leader, the snapshot also has the entries that this member could not apply. */
+    void snapshot(boolean allowsStale, StreamObserver<SnapshotResponse> observer) {
+        var confirmed = node.read().thenApply(index -> SnapshotSender.Currency.CONFIRMED);
+        snapshots.send(
+                (ServerCallStreamObserver<SnapshotResponse>) observer,
+                ResponseMemory.current(),
+                allowsStale ? confirmed.exceptionally(noMajority -> SnapshotSender.Currency.STALE) : confirmed,
+                this::wholeLog);
+    }
+
+    private @Nullable WholeLog wholeLog() throws IOException {
+        var status = node.status();
+        if (status.leader() != 0 || status.lastLogIndex() <= status.appliedIndex()) {
+            return null;
+        }
+        var whole = WholeLog.of(node, store);
+        if (whole == null) {
+            throw new IOException(
+                    "this member has no leader, and too little disk space to add its log to the snapshot; free as"
+                            + " much as the store takes, or stop the server and use 'kvutl recover --save' with another disk");
+        }
+        return whole;
     }
 
     /** Merges the store's files. Needs no quorum. */

@@ -2,7 +2,10 @@ package io.raftkv.server.api;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.client.proto.raftkv.OkToStopRequest;
 import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.server.keyspace.KeyspaceAdmin;
+import io.raftkv.server.keyspace.ReplicaSurvey;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.Enlistment;
@@ -18,10 +21,13 @@ import io.raftkv.server.proto.MembersAnswer;
 import io.raftkv.server.proto.MembersRequest;
 import io.raftkv.server.proto.NewcomerAnswer;
 import io.raftkv.server.proto.NewcomerRequest;
+import io.raftkv.server.proto.OkToRestartAnswer;
 import io.raftkv.server.proto.PeerDiscoveryGrpc;
 import io.raftkv.server.proto.PeerHashAnswer;
 import io.raftkv.server.proto.PeerHashRequest;
 import io.raftkv.server.proto.PeerMember;
+import io.raftkv.server.proto.ReplicasAnswer;
+import io.raftkv.server.proto.ReplicasRequest;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -54,6 +60,9 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     /** A replica whose keys can be compared with those of others. */
     private record Hashed(long memberId, LongFunction<CompletableFuture<KvHash>> hash) {}
 
+    /** What is needed to answer questions about all keyspaces. */
+    private record Keyspaces(KeyspaceAdmin admin, ReplicaSurvey survey) {}
+
     /** A list of members, and whether a majority has confirmed it. */
     private record Known(Roster roster, boolean isConfirmed) {}
 
@@ -66,6 +75,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     private volatile boolean isFounding;
     private volatile @Nullable Parts parts;
     private volatile @Nullable Admission admission;
+    private volatile @Nullable Keyspaces keyspaces;
 
     /** Answers no requests before {@link #found} or {@link #open}. */
     public PeerDiscoveryService(ClusterIdentity identity) {
@@ -111,6 +121,51 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     /** From now on, changes the members at the request of other servers. */
     public void open(Admission newAdmission) {
         admission = newAdmission;
+    }
+
+    /** From now on, answers questions about the replicas of all keyspaces. */
+    public void open(KeyspaceAdmin admin, ReplicaSurvey survey) {
+        keyspaces = new Keyspaces(admin, survey);
+    }
+
+    @Override
+    public void replicas(ReplicasRequest request, StreamObserver<ReplicasAnswer> observer) {
+        var open = keyspaces;
+        if (open == null) {
+            refuse(observer);
+            return;
+        }
+        Answers.send(
+                open.survey().ask(List.of(identity.memberId()), request.getConfirm()),
+                states -> {
+                    var answer = ReplicasAnswer.newBuilder()
+                            .setClusterId(identity.clusterId())
+                            .setMemberId(identity.memberId());
+                    states.forEach((server, state) -> answer.addReplicasBuilder()
+                            .setServer(server)
+                            .setIsCurrent(state.isCurrent())
+                            .addAllAlarms(state.alarms()));
+                    return answer.build();
+                },
+                observer);
+    }
+
+    @Override
+    public void okToRestart(DismissRequest request, StreamObserver<OkToRestartAnswer> observer) {
+        var open = keyspaces;
+        if (open == null) {
+            refuse(observer);
+            return;
+        }
+        var question = OkToStopRequest.newBuilder()
+                .setMachine(Long.toHexString(request.getMemberId()))
+                .setRestart(true);
+        Answers.send(
+                open.admin().okToStop(question.build()),
+                answer -> OkToRestartAnswer.newBuilder()
+                        .addAllObstacles(answer.getObstaclesList())
+                        .build(),
+                observer);
     }
 
     @Override
@@ -193,11 +248,16 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     @Override
     public void dismiss(DismissRequest request, StreamObserver<DismissAnswer> observer) {
         var open = admission;
-        if (open == null) {
+        var all = keyspaces;
+        if (open == null || all == null) {
             refuse(observer);
             return;
         }
-        Answers.send(open.dismiss(request), roster -> DismissAnswer.getDefaultInstance(), observer);
+        Answers.send(
+                open.dismiss(request, all.admin()::vacate),
+                isRemoved ->
+                        DismissAnswer.newBuilder().setIsDraining(!isRemoved).build(),
+                observer);
     }
 
     @Override
@@ -248,6 +308,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                         .setOutcome(enlisted.outcome())
                         .setClusterId(identity.clusterId())
                         .setMemberId(enlisted.id())
+                        .addAllKeyspaces(enlisted.keyspaces())
                         .addAllMembers(print(enlisted.roster()))
                         .build(),
                 observer);

@@ -7,6 +7,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.raftkv.client.proto.raftkv.BackupGrpc;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.Keyspace;
@@ -114,7 +115,10 @@ public final class Routes {
                 return held;
             });
         }
-        var here = here(keyspace);
+        // A replica that is joining or leaving may be the only one that is left to save.
+        var here = BackupGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
+                ? local.find(whereabouts.clusterIdOf(keyspace))
+                : here(keyspace);
         var named = names == null ? call : repeating(name, call);
         return here != null
                 ? here.start(named, headers)

@@ -5,18 +5,19 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.SnapshotResponse;
+import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.backup.EtcdDatabase;
+import io.raftkv.server.backup.WholeLog;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.state.FrozenStore;
 import io.raftkv.server.state.MvccStore;
 import java.io.IOException;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,22 @@ final class SnapshotSender {
 
     /** The number of copies of the largest value in memory: as stored, decoded, and encoded for the file. */
     private static final long COPIES_OF_A_VALUE = 3;
+
+    /** What is known about the store before it is sent. */
+    enum Currency {
+        /** A majority has confirmed that it has all acknowledged writes. */
+        CONFIRMED,
+        /** It may lack some. */
+        STALE
+    }
+
+    /** Copies the store, and applies the rest of the log to it. */
+    @FunctionalInterface
+    interface Completion {
+        /** Returns null if the store itself is all that can be sent. */
+        @Nullable
+        WholeLog complete() throws IOException;
+    }
 
     private final MvccStore store;
 
@@ -65,7 +82,7 @@ final class SnapshotSender {
                 .description("Snapshots for backups that clients have received completely")
                 .register(registry);
         this.failed = Counter.builder("raftkv.backups.failed")
-                .description("Snapshots for backups that were refused or abandoned")
+                .description("Snapshots for backups that were refused, abandoned, or made without a majority")
                 .register(registry);
     }
 
@@ -75,21 +92,51 @@ final class SnapshotSender {
      * @param memory that of the call; it limits how many backups can be sent at the same time
      */
     void send(ServerCallStreamObserver<SnapshotResponse> call, ResponseMemory memory) {
-        var stream = new SnapshotStream(call, version, maxPause);
-        var unused = memory.hold(MEMORY_BYTES).thenAccept(isGranted -> {
-            if (isGranted) {
-                Thread.ofPlatform().name("snapshot").daemon().start(() -> answer(call, stream, memory));
-            } else {
-                fail(call, new KvException(KvError.ANSWER_TOO_LARGE));
-            }
-        });
+        send(call, memory, CompletableFuture.completedFuture(Currency.CONFIRMED), () -> null);
     }
 
-    private void answer(ServerCallStreamObserver<SnapshotResponse> call, SnapshotStream stream, ResponseMemory memory) {
-        try {
-            write(stream, memory);
+    /**
+     * The same when {@code currency} is known. If that fails, so does the call.
+     *
+     * @param completion is used for a stale store
+     */
+    void send(
+            ServerCallStreamObserver<SnapshotResponse> call,
+            ResponseMemory memory,
+            CompletableFuture<Currency> currency,
+            Completion completion) {
+        var stream = new SnapshotStream(call, version, maxPause);
+        var unused = currency.thenCompose(known -> memory.hold(MEMORY_BYTES).thenAccept(isGranted -> {
+                    if (isGranted) {
+                        Thread.ofPlatform()
+                                .name("snapshot")
+                                .daemon()
+                                .start(() -> answer(call, stream, memory, known, completion));
+                    } else {
+                        fail(call, new KvException(KvError.ANSWER_TOO_LARGE));
+                    }
+                }))
+                .exceptionally(failure -> {
+                    call.onError(Answers.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
+                    return null;
+                });
+    }
+
+    private void answer(
+            ServerCallStreamObserver<SnapshotResponse> call,
+            SnapshotStream stream,
+            ResponseMemory memory,
+            Currency currency,
+            Completion completion) {
+        try (WholeLog whole = currency == Currency.STALE ? completion.complete() : null) {
+            write(whole == null ? store : whole.store(), stream, memory);
             call.onCompleted();
-            sent.increment();
+            if (currency == Currency.STALE) {
+                LOG.warn(
+                        "no majority has confirmed the snapshot for a backup, so it may lack acknowledged writes withWholeLog={}",
+                        whole != null);
+            }
+            (currency == Currency.STALE ? failed : sent).increment();
         } catch (SnapshotStream.ClientGoneException gone) {
             failed.increment();
             LOG.info("snapshot for a backup abandoned, the client has disconnected");
@@ -100,7 +147,12 @@ final class SnapshotSender {
             call.onError(Status.DEADLINE_EXCEEDED
                     .withDescription("etcdserver: the snapshot was abandoned because its client reads too slowly")
                     .asRuntimeException());
-        } catch (KvException | IOException | RuntimeException e) {
+        } catch (IOException e) {
+            failed.increment();
+            call.onError(Status.UNAVAILABLE
+                    .withDescription("etcdserver: " + e.getMessage())
+                    .asRuntimeException());
+        } catch (KvException | RuntimeException e) {
             fail(call, e);
         }
     }
@@ -110,31 +162,22 @@ final class SnapshotSender {
         call.onError(Answers.statusOf(cause).asRuntimeException());
     }
 
-    private void write(SnapshotStream stream, ResponseMemory memory) throws KvException, IOException {
-        try (var frozen = store.freeze()) {
+    private void write(MvccStore source, SnapshotStream stream, ResponseMemory memory) throws KvException, IOException {
+        try (var frozen = source.freeze()) {
             if (!memory.hold(COPIES_OF_A_VALUE * frozen.largestValueBytes()).join()) {
                 throw new KvException(KvError.ANSWER_TOO_LARGE);
             }
             stream.requireClient();
             var file = format.apply(frozen).toFile();
             stream.begin(file.sizeInBytes());
-            var digest = sha256();
-            file.writeTo(new DigestOutputStream(stream, digest));
+            byte[] digest = EtcdDatabase.writeTo(file, stream);
             stream.flush();
-            stream.write(digest.digest());
+            stream.write(digest);
             stream.flush();
             LOG.info(
                     "snapshot for a backup sent revision={} bytes={}",
                     frozen.state().revision(),
                     file.sizeInBytes());
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java runtime has SHA-256", impossible);
         }
     }
 }

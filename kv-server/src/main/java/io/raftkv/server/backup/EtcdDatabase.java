@@ -8,8 +8,12 @@ import io.raftkv.server.bbolt.Entries;
 import io.raftkv.server.state.FrozenStore;
 import io.raftkv.server.store.BigEndian;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -79,6 +83,17 @@ public final class EtcdDatabase {
     /** The file with this database, whose size is then known. Reads no values. */
     public BoltFile toFile() throws IOException {
         return BoltFile.of(buckets);
+    }
+
+    /** Writes a file. Returns its SHA-256 digest, which follows it in a snapshot. */
+    public static byte[] writeTo(BoltFile file, OutputStream output) throws IOException {
+        try {
+            var digest = MessageDigest.getInstance("SHA-256");
+            file.writeTo(new DigestOutputStream(output, digest));
+            return digest.digest();
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every Java runtime has SHA-256", impossible);
+        }
     }
 
     /**

@@ -12,6 +12,9 @@ package io.raftkv.server.catalog;
  */
 public record Assignment(long server, long machine, Stage stage, String trouble, String whyLeaving, boolean byHand) {
 
+    /** The trouble of a founder that was deleted while its log was empty. So it has never helped to commit an entry. */
+    public static final String NEVER_USED = "its group could not elect a first leader";
+
     /** How far a replica has come. */
     public enum Stage {
         /** It has never run. Only now may its machine create an empty directory for it. */

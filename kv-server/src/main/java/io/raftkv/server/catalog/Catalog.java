@@ -3,9 +3,11 @@ package io.raftkv.server.catalog;
 import io.raftkv.server.proto.CatalogChange;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,15 +112,38 @@ public final class Catalog {
 
     /**
      * Whether a keyspace needs founders: it has none, or too many of them cannot start. A founder that is still planned
-     * has never run. So if the others are no majority, the group has never had a leader, and it has no data to lose.
+     * has never run, and one that was {@linkplain Assignment#NEVER_USED never used} has stored nothing. So if the others
+     * are no majority, the group has never committed an entry, and it has no data to lose.
      */
     public boolean needsFounders(Keyspace keyspace) {
         long absent = keyspace.replicas().stream()
-                .filter(replica -> keyspace.votes(replica) && replica.stage() == Assignment.Stage.PLANNED)
-                .filter(founder ->
-                        founder.isLost() || !machine(founder.machine()).isUp())
+                .filter(keyspace::votes)
+                .filter(founder -> founder.stage() == Assignment.Stage.PLANNED
+                        ? founder.isLost() || !machine(founder.machine()).isUp()
+                        : founder.trouble().equals(Assignment.NEVER_USED))
                 .count();
         return 2 * absent >= keyspace.founders().size();
+    }
+
+    /**
+     * The keyspaces that need their replica on a machine, because their other voters that work are no majority.
+     *
+     * @param remains which other machines stay in the cluster
+     */
+    public List<Keyspace> needing(long machine, LongPredicate remains) {
+        return keyspaces.values().stream()
+                .filter(keyspace -> {
+                    Assignment there = keyspace.replicaOn(machine);
+                    return there != null
+                            && keyspace.votes(there)
+                            && there.stage() != Assignment.Stage.PLANNED
+                            && !there.isLost();
+                })
+                .filter(keyspace -> !keyspace.isMajority(other -> other.machine() != machine
+                        && !other.isLost()
+                        && remains.test(other.machine())
+                        && machine(other.machine()).isUp()))
+                .toList();
     }
 
     long lastId() {

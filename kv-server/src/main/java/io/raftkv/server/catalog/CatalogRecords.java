@@ -82,7 +82,8 @@ public final class CatalogRecords {
                 .setLeader(keyspace.leader())
                 .setTerm(keyspace.term())
                 .setPreferred(keyspace.preferred())
-                .setCopiesAuth(keyspace.copiesAuth());
+                .setCopiesAuth(keyspace.copiesAuth())
+                .setOrigin(keyspace.origin());
         keyspace.founders()
                 .forEach((server, machine) -> stored.addFounders(
                         StoredAssignment.newBuilder().setServer(server).setMachine(machine)));
@@ -106,6 +107,7 @@ public final class CatalogRecords {
                 .setRoomBytes(machine.roomBytes())
                 .setHealth(StoredMachine.Health.valueOf(machine.health().name()))
                 .setDraining(machine.draining())
+                .setShrinks(machine.shrinks())
                 .build();
     }
 
@@ -126,7 +128,8 @@ public final class CatalogRecords {
                 stored.getLeader(),
                 stored.getTerm(),
                 stored.getPreferred(),
-                stored.getCopiesAuth());
+                stored.getCopiesAuth(),
+                stored.getOrigin());
     }
 
     private static Assignment decode(StoredAssignment stored) {
@@ -146,7 +149,8 @@ public final class CatalogRecords {
                 stored.getFailureDomain(),
                 stored.getRoomBytes(),
                 Machine.Health.valueOf(stored.getHealth().name()),
-                stored.getDraining());
+                stored.getDraining(),
+                stored.getShrinks());
     }
 
     private static <T> T parse(Parser<T> parser, byte[] record) {

@@ -26,6 +26,7 @@ record CatalogRules(Catalog catalog) {
             case ADD -> catalog.with(add(change.getAdd(), /* copiesAuth= */ false));
             case ADD_WITH_RATE -> add(change.getAddWithRate(), /* copiesAuth= */ false);
             case ADD_WITH_AUTH -> add(change.getAddWithAuth(), /* copiesAuth= */ true);
+            case RESTORE -> restore(change.getRestore());
             case CONFIGURE -> configure(change.getConfigure());
             case REMOVE -> catalog.withoutKeyspace(keyspace(change.getRemove()).group());
             case FOUND -> catalog.with(found(change.getFound()));
@@ -34,7 +35,9 @@ record CatalogRules(Catalog catalog) {
             case PREFER -> catalog.with(prefer(change.getPrefer()));
             case DESCRIBE -> catalog.with(describe(change.getDescribe()));
             case JUDGE -> catalog.with(judge(change.getJudge()));
-            case DRAIN -> catalog.with(drain(change.getDrain()));
+            case DRAIN ->
+                catalog.with(drain(change.getDrain().getId(), change.getDrain().getDraining(), /* shrinks= */ false));
+            case SHRINK -> catalog.with(drain(change.getShrink(), /* draining= */ true, /* shrinks= */ true));
             case FORGET -> catalog.withoutMachine(change.getForget());
             case CHANGE_NOT_SET -> throw new CatalogException(INVALID_ARGUMENT, "the change is empty");
         };
@@ -69,7 +72,42 @@ record CatalogRules(Catalog catalog) {
                 0,
                 0,
                 0,
-                copiesAuth);
+                copiesAuth,
+                0);
+    }
+
+    /** The founders are not planned, so no machine ever creates an empty replica in their place. */
+    private Catalog restore(CatalogChange.Restore restore) {
+        var rest = new CatalogRules(
+                restore.getReplaces() == 0
+                        ? catalog
+                        : catalog.withoutKeyspace(
+                                keyspace(restore.getReplaces()).group()));
+        Keyspace added = rest.add(restore.getAdd().getAdd(), restore.getCopiesAuth());
+        require(
+                restore.getMachinesCount() >= 1 && restore.getMachinesCount() <= added.wantedReplicas(),
+                INVALID_ARGUMENT,
+                "keyspace " + added.name() + " needs 1 to " + added.wantedReplicas() + " founders");
+        var founders = new TreeMap<Long, Long>();
+        var replicas = new ArrayList<Assignment>();
+        for (long machine : restore.getMachinesList()) {
+            long server = added.group() + 1 + replicas.size();
+            founders.put(server, machine);
+            replicas.add(Assignment.planned(server, machine, false).at(Stage.VOTER));
+        }
+        var restored = new Keyspace(
+                added.group(),
+                added.name(),
+                added.wantedReplicas(),
+                added.quotaBytes(),
+                founders,
+                replicas,
+                0,
+                0,
+                founders.firstKey(),
+                added.copiesAuth(),
+                restore.getOrigin());
+        return rest.with(restored, restore.getAdd().getRate());
     }
 
     private static void requireSize(int replicas, long quotaBytes) {
@@ -128,7 +166,8 @@ record CatalogRules(Catalog catalog) {
                 0,
                 0,
                 founders.firstKey(),
-                old.copiesAuth());
+                old.copiesAuth(),
+                0);
     }
 
     private Keyspace move(CatalogChange.Move move) {
@@ -145,7 +184,10 @@ record CatalogRules(Catalog catalog) {
             keyspace = keyspace.with(old.leaving(move.getReason()));
             if (move.getTo() == 0) {
                 require(
-                        old.isLost() || keyspace.staying().size() >= keyspace.wantedReplicas(),
+                        old.isLost()
+                                || keyspace.staying().size() >= keyspace.wantedReplicas()
+                                || (catalog.machine(old.machine()).shrinks()
+                                        && !keyspace.staying().isEmpty()),
                         FAILED_PRECONDITION,
                         "only a lost or surplus replica leaves without a successor");
                 return keyspace;
@@ -205,19 +247,33 @@ record CatalogRules(Catalog catalog) {
 
     private Machine describe(StoredMachine told) {
         Machine old = catalog.machine(told.getId());
-        return new Machine(old.id(), true, told.getFailureDomain(), told.getRoomBytes(), old.health(), old.draining());
+        return new Machine(
+                old.id(),
+                true,
+                told.getFailureDomain(),
+                told.getRoomBytes(),
+                old.health(),
+                old.draining(),
+                old.shrinks());
     }
 
     private Machine judge(StoredMachine told) {
         Machine old = catalog.machine(told.getId());
         var health = CatalogRecords.decode(told).health();
-        return new Machine(old.id(), old.hasReported(), old.failureDomain(), old.roomBytes(), health, old.draining());
+        return new Machine(
+                old.id(),
+                old.hasReported(),
+                old.failureDomain(),
+                old.roomBytes(),
+                health,
+                old.draining(),
+                old.shrinks());
     }
 
-    private Machine drain(StoredMachine told) {
-        Machine old = catalog.machine(told.getId());
+    private Machine drain(long id, boolean draining, boolean shrinks) {
+        Machine old = catalog.machine(id);
         return new Machine(
-                old.id(), old.hasReported(), old.failureDomain(), old.roomBytes(), old.health(), told.getDraining());
+                id, old.hasReported(), old.failureDomain(), old.roomBytes(), old.health(), draining, shrinks);
     }
 
     private Keyspace keyspace(long group) {

@@ -41,6 +41,14 @@ public final class Changes {
         return CatalogChange.newBuilder().setAddWithAuth(add).build();
     }
 
+    /** Adds a keyspace whose replicas on these machines begin with data. The caller may set the other fields. */
+    public static CatalogChange.Restore.Builder restore(
+            String name, int replicas, long quotaBytes, int rate, List<Long> machines) {
+        return CatalogChange.Restore.newBuilder()
+                .setAdd(addWithAuth(name, replicas, quotaBytes, rate).getAddWithAuth())
+                .addAllMachines(machines);
+    }
+
     /** Changes those settings of a keyspace that are not null. */
     public static CatalogChange configure(
             long group, @Nullable Integer replicas, @Nullable Long quotaBytes, @Nullable Integer rate) {
@@ -131,6 +139,11 @@ public final class Changes {
         return CatalogChange.newBuilder()
                 .setDrain(machine(machine).setDraining(true))
                 .build();
+    }
+
+    /** Like {@link #drain}, even if keyspaces then have fewer replicas. */
+    public static CatalogChange shrink(long machine) {
+        return CatalogChange.newBuilder().setShrink(machine).build();
     }
 
     /** Lets a machine have replicas again. */

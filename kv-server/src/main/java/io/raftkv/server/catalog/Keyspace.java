@@ -1,9 +1,12 @@
 package io.raftkv.server.catalog;
 
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.host.RaftHost;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param term the term of that report; 0 until the keyspace has had a leader
  * @param preferred the replica that should take over the leadership; 0 if there is none, or once it has done so
  * @param copiesAuth whether it begins with the users and roles of the first keyspace
+ * @param origin for a keyspace that was restored into a running cluster, the id of the store that the machine of its
+ *     founder has prepared for it; otherwise 0
  */
 public record Keyspace(
         long group,
@@ -32,12 +37,20 @@ public record Keyspace(
         long leader,
         long term,
         long preferred,
-        boolean copiesAuth) {
+        boolean copiesAuth,
+        long origin) {
 
     /** Copies the collections. */
     public Keyspace {
         founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
         replicas = List.copyOf(replicas);
+    }
+
+    /** The first configuration of its group. */
+    public Configuration firstConfiguration() {
+        var addresses = new TreeMap<Long, String>();
+        founders.forEach((server, machine) -> addresses.put(server, RaftHost.addressOf(machine)));
+        return Configuration.of(addresses);
     }
 
     /** Whether a keyspace can have this name. */
@@ -73,6 +86,12 @@ public record Keyspace(
         return replica.stage() == Assignment.Stage.VOTER || founders.containsKey(replica.server());
     }
 
+    /** Whether the voters that pass a test are a majority. */
+    public boolean isMajority(Predicate<Assignment> test) {
+        var voters = replicas.stream().filter(this::votes).toList();
+        return 2 * voters.stream().filter(test).count() > voters.size();
+    }
+
     /** Whether a replica is joining or leaving. */
     public boolean isMoving() {
         return replicas.stream().anyMatch(each -> each.isLeaving() || !votes(each));
@@ -105,12 +124,23 @@ public record Keyspace(
                 keepsLeader ? leader : 0,
                 term,
                 keepsPreferred ? preferred : 0,
-                copiesAuth);
+                copiesAuth,
+                origin);
     }
 
     Keyspace withSize(int newReplicas, long newQuotaBytes) {
         return new Keyspace(
-                group, name, newReplicas, newQuotaBytes, founders, replicas, leader, term, preferred, copiesAuth);
+                group,
+                name,
+                newReplicas,
+                newQuotaBytes,
+                founders,
+                replicas,
+                leader,
+                term,
+                preferred,
+                copiesAuth,
+                origin);
     }
 
     Keyspace withLeadership(long newLeader, long newTerm, long newPreferred) {
@@ -124,6 +154,7 @@ public record Keyspace(
                 newLeader,
                 newTerm,
                 newPreferred == newLeader ? 0 : newPreferred,
-                copiesAuth);
+                copiesAuth,
+                origin);
     }
 }

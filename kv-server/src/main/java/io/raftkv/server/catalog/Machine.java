@@ -9,9 +9,16 @@ package io.raftkv.server.catalog;
  * @param roomBytes its free disk space, roughly
  * @param health whether the leader of the first keyspace hears from it
  * @param draining whether an operator wants it to have no replicas
+ * @param shrinks whether it is draining because the cluster shrinks. A replica that no other machine can take is then given up
  */
 public record Machine(
-        long id, boolean hasReported, String failureDomain, long roomBytes, Health health, boolean draining) {
+        long id,
+        boolean hasReported,
+        String failureDomain,
+        long roomBytes,
+        Health health,
+        boolean draining,
+        boolean shrinks) {
 
     /** Whether the leader of the first keyspace hears from a machine. */
     public enum Health {
@@ -24,7 +31,7 @@ public record Machine(
     }
 
     static Machine unknown(long id) {
-        return new Machine(id, false, "", 0, Health.UP, false);
+        return new Machine(id, false, "", 0, Health.UP, false, false);
     }
 
     /** Whether it answers. */

@@ -38,8 +38,7 @@ final class IgnoredFlags {
             Map.entry("--peer-cert-allowed-hostname", Set.of()),
             Map.entry("--peer-crl-file", Set.of()),
             Map.entry("--host-whitelist", Set.of("*")),
-            Map.entry("--proxy", Set.of("off")),
-            Map.entry("--force-new-cluster", Set.of("false")));
+            Map.entry("--proxy", Set.of("off")));
 
     /** The flags by name, with the reason in place of a description. */
     static final Map<String, Flag> ALL = inOrder(
@@ -79,7 +78,7 @@ final class IgnoredFlags {
             toggle("--pre-vote", "pre-votes are always used"),
             toggle("--initial-election-tick-advance", "the first election always begins early"),
             text("--downgrade-check-time", "there are no downgrades"),
-            toggle("--force-new-cluster", "restore a snapshot with kvutl instead"),
+
             // Connections and requests.
             text("--client-cert-file", "the server does not connect to itself"),
             text("--client-key-file", "the server does not connect to itself"),

@@ -155,8 +155,9 @@ public record ServerConfig(
      *     are unique
      * @param token distinguishes clusters with the same members
      * @param start how this server starts
+     * @param isForced whether its data becomes that of a new cluster, even though it belongs to a member
      */
-    public record InitialCluster(List<InitialMember> members, String token, Start start) {
+    public record InitialCluster(List<InitialMember> members, String token, Start start, boolean isForced) {
 
         /** The token of clusters that were given none. */
         public static final String DEFAULT_TOKEN = "etcd-cluster";
@@ -164,6 +165,11 @@ public record ServerConfig(
         /** Copies the list. */
         public InitialCluster {
             members = List.copyOf(members);
+        }
+
+        /** The same without {@code --force-new-cluster}. */
+        public InitialCluster(List<InitialMember> members, String token, Start start) {
+            this(members, token, start, false);
         }
 
         /** How the server starts unless it replaces a member automatically. */

@@ -61,6 +61,10 @@ final class ServerFlags {
                     + " Ignored if the data belongs to another member, such as the new one. 'auto': replace the member"
                     + " with this server's name and peer URL if the data directory is empty. Together with"
                     + " --initial-cluster-state=auto, a server that was removed also joins again.");
+    private static final Flag FORCE_NEW_CLUSTER = FLAGS.off(
+            "--force-new-cluster",
+            "After a majority was lost for good: recover everything in this server's logs, in all keyspaces, as a new cluster"
+                    + " with this server as its only member. Has no effect if the last start had this flag, too.");
     private static final Flag REBUILD_DELAY = FLAGS.duration(
             "--rebuild-delay",
             "1m",
@@ -226,7 +230,8 @@ final class ServerFlags {
                 tls.peerSecurity(),
                 tls.clientSecurity(),
                 clientConnections(),
-                new ServerConfig.InitialCluster(members, values.text(INITIAL_CLUSTER_TOKEN), start()),
+                new ServerConfig.InitialCluster(
+                        members, values.text(INITIAL_CLUSTER_TOKEN), start(), values.isOn(FORCE_NEW_CLUSTER)),
                 new ServerConfig.Timers(
                         Duration.ofMillis(values.intNumber(HEARTBEAT_INTERVAL)),
                         Duration.ofMillis(values.intNumber(ELECTION_TIMEOUT)),

@@ -66,7 +66,7 @@ public final class DiagnoseCommand implements Callable<Integer> {
         }
         var findings = new ArrayList<Finding>();
         logs.forEach(log -> findings.addAll(read(log)));
-        findings.addAll(Recovery.judge(directories.stream()
+        findings.addAll(DirectoryFindings.judge(directories.stream()
                 .distinct()
                 .map(path -> new DirectoryReader(path).read())
                 .toList()));

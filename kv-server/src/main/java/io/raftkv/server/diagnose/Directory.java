@@ -4,12 +4,25 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.server.members.ClusterIdentity;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The facts about a data directory. */
 sealed interface Directory {
 
     Path path();
+
+    /** Its replicas of the keyspaces besides the first. */
+    default List<KeyspaceReplica> replicas() {
+        return List.of();
+    }
+
+    /**
+     * A replica of a keyspace besides the first.
+     *
+     * @param damage empty if it is intact
+     */
+    record KeyspaceReplica(String keyspace, String damage, boolean hasAlarm) {}
 
     /** It does not exist, or contains no data of a member. */
     record Empty(Path path) implements Directory {}
@@ -22,7 +35,8 @@ sealed interface Directory {
      *
      * @param owner null if that is unknown, too
      */
-    record Damaged(Path path, @Nullable ClusterIdentity owner, String reason) implements Directory {}
+    record Damaged(Path path, @Nullable ClusterIdentity owner, String reason, List<KeyspaceReplica> replicas)
+            implements Directory {}
 
     /**
      * A server can start with it.
@@ -31,7 +45,7 @@ sealed interface Directory {
      * @param members the latest configuration in the log
      * @param appliedIndex the last entry that the store contains
      * @param revision that of the store
-     * @param hasKeyspaces whether it also has replicas of keyspaces besides the first, which were not examined
+     *
      */
     record Intact(
             Path path,
@@ -40,6 +54,6 @@ sealed interface Directory {
             Configuration members,
             long appliedIndex,
             long revision,
-            boolean hasKeyspaces)
+            List<KeyspaceReplica> replicas)
             implements Directory {}
 }

@@ -11,29 +11,25 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Judges the facts about data directories: what is wrong with them, and how to get the cluster back. */
-final class Recovery {
+final class DirectoryFindings {
     /** Raft's order of logs. */
     private static final Comparator<Intact> BY_LOG = Comparator.<Intact>comparingLong(
                     directory -> directory.lastEntry().term())
             .thenComparingLong(directory -> directory.lastEntry().index());
 
-    /** Without a majority, a member applies no further entries, so its snapshot contains only what its store does. */
-    private static final Comparator<Intact> BY_STORE =
-            Comparator.comparingLong(Intact::appliedIndex).thenComparing(BY_LOG);
-
     private final List<Finding> findings = new ArrayList<>();
 
-    private Recovery() {}
+    private DirectoryFindings() {}
 
     static List<Finding> judge(List<Directory> directories) {
-        var recovery = new Recovery();
+        var recovery = new DirectoryFindings();
         directories.forEach(recovery::describe);
         var intact = directories.stream()
                 .filter(Intact.class::isInstance)
                 .map(Intact.class::cast)
                 .toList();
         recovery.compare(intact);
-        recovery.mentionKeyspaces(intact);
+        directories.forEach(recovery::describeReplicas);
         return recovery.findings;
     }
 
@@ -50,9 +46,9 @@ final class Recovery {
                         Problem.NO_ANSWER,
                         path + " cannot be examined: " + reason,
                         "for a running server, use 'kvctl diagnose' without --data-dir. Otherwise run this command"
-                                + " with the server's user and version, and with room for a copy of 'raft' in the"
+                                + " with the server's user and version, and with room for a copy of its logs in the"
                                 + " temporary directory");
-            case Directory.Damaged(var path, var owner, var reason) ->
+            case Directory.Damaged(var path, var owner, var reason, var replicas) ->
                 report(
                         Problem.DATA_DAMAGED,
                         "the data" + (owner == null ? "" : " of " + owner.name()) + " in " + path + " is damaged: "
@@ -70,14 +66,31 @@ final class Recovery {
         }
     }
 
-    private void mentionKeyspaces(List<Intact> all) {
-        var carriers = all.stream().filter(Intact::hasKeyspaces).toList();
-        if (!carriers.isEmpty()) {
+    private void describeReplicas(Directory directory) {
+        var intact = new ArrayList<String>();
+        for (var replica : directory.replicas()) {
+            String subject = "the replica of the keyspace " + replica.keyspace() + " in " + directory.path();
+            if (!replica.damage().isEmpty()) {
+                report(
+                        Problem.DATA_DAMAGED,
+                        subject + " is damaged: " + replica.damage(),
+                        "if the keyspace has a majority on other machines, start the server, and the cluster replaces this replica."
+                                + " Otherwise first save what is left with 'kvutl recover " + directory.path()
+                                + " --save=DIR'");
+            } else if (replica.hasAlarm()) {
+                report(
+                        Problem.ALARM,
+                        subject + " has an active alarm, so the keyspace refuses puts",
+                        "start the server, and run 'kvctl diagnose'");
+            } else {
+                intact.add(replica.keyspace());
+            }
+        }
+        if (!intact.isEmpty()) {
             report(
-                    Problem.RECOVERY,
-                    "only the first keyspace was examined, not the others in " + paths(carriers),
-                    "a server checks them when it starts. A snapshot of the first keyspace does not contain them, so"
-                            + " before you give up a cluster, save each with 'kvctl --keyspace NAME snapshot save'");
+                    Problem.DIRECTORY,
+                    directory.path() + " has intact replicas of the keyspaces " + String.join(", ", intact),
+                    "");
         }
     }
 
@@ -126,19 +139,14 @@ final class Recovery {
                             + " lost");
             return;
         }
-        var best = cluster.stream().max(BY_STORE).orElseThrow();
-        long unapplied = best.lastEntry().index() - best.appliedIndex();
+        var best = cluster.stream().max(BY_LOG).orElseThrow();
         report(
                 Problem.RECOVERY,
-                "the best member to recover from is " + best.owner().name() + " in " + best.path() + ", with revision "
-                        + best.revision() + "; the intact directories here are not a majority of the voters",
-                "start the other members if you can, because then nothing is lost. If a majority is lost for good, start"
-                        + " this server alone, run 'kvctl snapshot save', and restore that to a new cluster."
-                        + (unapplied == 0
-                                ? ""
-                                : " The snapshot lacks the last " + unapplied
-                                        + " entries of its log, which the store had not saved yet.")
-                        + " Use a backup instead if it has a later revision");
+                "the best member to recover from is " + best.owner().name() + " in " + best.path()
+                        + ", whose log ends at entry " + best.lastEntry().index()
+                        + "; the intact directories here are not a majority of the voters",
+                "start the other members if you can, because then nothing is lost. If a majority is lost for good, run 'kvutl recover"
+                        + " --dry-run' with all remaining directories; it chooses the best one for each keyspace");
     }
 
     private static List<List<Intact>> group(List<Intact> all, Function<Intact, String> property) {

@@ -204,6 +204,9 @@ final class CatalogFollower implements LoopBody {
         boolean wasRunning = local.isRunning();
         local.provide(keyspace, assignment, isCurrent, now);
         mustPersist |= local.isRunning() && !wasRunning;
+        if (isCurrent) {
+            local.giveUpIfNeverUsed(seen, keyspace, now);
+        }
         long next = local.act(seen, keyspace, assignment, now);
         if (!local.knowsLeader()) {
             next = Math.min(next, now + LOOK_NANOS);

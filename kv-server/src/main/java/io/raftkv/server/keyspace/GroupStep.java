@@ -46,7 +46,7 @@ sealed interface GroupStep {
             return Optional.empty();
         }
         return report(keyspace, members)
-                .or(() -> remove(keyspace, status))
+                .or(() -> remove(catalog, keyspace, status))
                 .or(() -> admit(keyspace, status))
                 .or(() -> canLead(keyspace.preferred(), status)
                         ? Optional.of(new HandOver(keyspace.preferred()))
@@ -66,21 +66,26 @@ sealed interface GroupStep {
     }
 
     /**
-     * A voter that works leaves only when the group has all its other voters. A member that the catalog no longer lists
+     * A voter that works leaves only when the group has all its other voters, or the cluster shrinks. A member that the catalog no longer lists
      * was added by a request that arrived late.
      */
-    private static Optional<GroupStep> remove(Keyspace keyspace, RaftStatus status) {
+    private static Optional<GroupStep> remove(Catalog catalog, Keyspace keyspace, RaftStatus status) {
         Configuration members = status.configuration();
         var others = keyspace.staying().stream()
                 .filter(replica -> !replica.isLost() && members.isVoter(replica.server()))
                 .toList();
+        boolean hasNoSuccessor =
+                !others.isEmpty() && others.size() == keyspace.staying().size();
         for (long server : members.members()) {
             Assignment replica = keyspace.replica(server);
             boolean isDue = replica == null
                     || (replica.isLeaving()
                             && (replica.isLost()
                                     || !members.isVoter(server)
-                                    || others.size() >= keyspace.wantedReplicas()));
+                                    || others.size() >= keyspace.wantedReplicas()
+                                    || (hasNoSuccessor
+                                            && catalog.machine(replica.machine())
+                                                    .shrinks())));
             if (isDue && server != status.self()) {
                 return change(new Step.Remove(server));
             }

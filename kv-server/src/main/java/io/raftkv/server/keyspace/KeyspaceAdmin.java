@@ -10,7 +10,10 @@ import io.raftkv.client.proto.raftkv.KeyspacePlan;
 import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
 import io.raftkv.client.proto.raftkv.KeyspaceStatusResponse;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.OkToStopRequest;
+import io.raftkv.client.proto.raftkv.OkToStopResponse;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.RestoreKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Catalog;
@@ -20,6 +23,7 @@ import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.catalog.Machine;
 import io.raftkv.server.members.CommonLevel;
 import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.CatalogAnswer;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.InternalRequest;
@@ -31,6 +35,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -49,13 +55,20 @@ public final class KeyspaceAdmin {
     private final FirstKeyspace first;
     private final CommonLevel level;
     private final Caller caller;
+    private final ReplicaSurvey survey;
 
     /** Serves requests of this machine itself, with its replica of the first keyspace. */
     public KeyspaceAdmin(FirstKeyspace first) {
-        this(first, new CommonLevel(first.node(), first.requests()), Caller.MEMBER);
+        this(first, ReplicaSurvey.NOBODY);
     }
 
-    private KeyspaceAdmin(FirstKeyspace first, CommonLevel level, Caller caller) {
+    /** The same for a machine that can ask the others. */
+    public KeyspaceAdmin(FirstKeyspace first, ReplicaSurvey survey) {
+        this(first, survey, new CommonLevel(first.node(), first.requests()), Caller.MEMBER);
+    }
+
+    private KeyspaceAdmin(FirstKeyspace first, ReplicaSurvey survey, CommonLevel level, Caller caller) {
+        this.survey = survey;
         this.first = first;
         this.level = level;
         this.caller = caller;
@@ -63,7 +76,7 @@ public final class KeyspaceAdmin {
 
     /** The same for the requests of a client. */
     public KeyspaceAdmin as(Caller client) {
-        return new KeyspaceAdmin(first, level, client);
+        return new KeyspaceAdmin(first, survey, level, client);
     }
 
     /** Adds a keyspace. It serves a moment later. */
@@ -237,9 +250,22 @@ public final class KeyspaceAdmin {
 
     /** Begins to move all replicas away from a machine, or lets it have replicas again. */
     public CompletableFuture<KeyspacePlan> drain(DrainMachineRequest request) {
+        return request.getShrink() ? ifAllCanRecover(() -> beginDrain(request)) : beginDrain(request);
+    }
+
+    private <T> CompletableFuture<T> ifAllCanRecover(Supplier<CompletableFuture<T>> request) {
+        return level.hasReached(CommonLevel.RECOVERY).thenCompose(all -> {
+            refuseIf(!all, "some members run a version that cannot restore or shrink a keyspace; upgrade them first");
+            return request.get();
+        });
+    }
+
+    private CompletableFuture<KeyspacePlan> beginDrain(DrainMachineRequest request) {
         return decide(request.getDryRun(), layout -> {
             long machine = machine(layout, request.getMachine()).id();
-            var change = request.getUndo() ? Changes.undrain(machine) : Changes.drain(machine);
+            var change = request.getUndo()
+                    ? Changes.undrain(machine)
+                    : request.getShrink() ? Changes.shrink(machine) : Changes.drain(machine);
             var steps = new ArrayList<String>();
             steps.add(layout.nameOf(machine)
                     + (request.getUndo() ? ": let it have replicas again" : ": give it no new replicas"));
@@ -251,14 +277,106 @@ public final class KeyspaceAdmin {
         });
     }
 
+    /** Drains a machine that is about to be removed. Completes with whether it still has replicas that can be moved. */
+    public CompletableFuture<Boolean> vacate(long machine) {
+        var request = DrainMachineRequest.newBuilder()
+                .setMachine(Long.toHexString(machine))
+                .setShrink(true)
+                .build();
+        return withLayout(layout -> layout).thenCompose(layout -> {
+            boolean hasReplicas = layout.catalog().keyspaces().stream()
+                    .anyMatch(keyspace -> keyspace.replicaOn(machine) != null && layout.hasMajority(keyspace));
+            return !hasReplicas || layout.catalog().machine(machine).shrinks()
+                    ? CompletableFuture.completedFuture(hasReplicas)
+                    : drain(request).thenApply(plan -> true);
+        });
+    }
+
+    /**
+     * Adds a keyspace whose only founder is on this machine.
+     *
+     * @param origin the id of the store that has its data; 0 to only check the request
+     */
+    public CompletableFuture<KeyspacePlan> restore(RestoreKeyspaceRequest request, long origin) {
+        return ifAllCanRecover(() -> decide(origin == 0, layout -> restore(layout, request, origin)));
+    }
+
+    private Decision restore(Layout layout, RestoreKeyspaceRequest request, long origin) {
+        var wanted = request.getSettings();
+        String name = wanted.getName();
+        long self = first.node().status().self();
+        Keyspace old = request.getReplace() == RestoreKeyspaceRequest.Replace.NOTHING
+                ? null
+                : layout.catalog().named(name);
+        refuseIf(
+                request.getReplace() != RestoreKeyspaceRequest.Replace.ANY && old != null && layout.hasMajority(old),
+                "keyspace " + name + " has a majority, so it needs no recovery");
+        refuseIf(
+                layout.catalog().machine(self).draining(),
+                layout.nameOf(self) + " is drained; use the endpoint of another machine");
+        int replicas =
+                wanted.hasReplicas() ? wanted.getReplicas() : old == null ? DEFAULT_REPLICAS : old.wantedReplicas();
+        var restore = Changes.restore(
+                        name,
+                        replicas,
+                        wanted.hasQuotaBytes() || old == null ? wanted.getQuotaBytes() : old.quotaBytes(),
+                        wanted.hasRate() || old == null
+                                ? wanted.getRate()
+                                : layout.catalog().rateOf(old.group()),
+                        List.of(self))
+                .setOrigin(origin)
+                .setReplaces(old == null ? 0 : old.group());
+        var change = CatalogChange.newBuilder().setRestore(restore).build();
+        var unused = layout.after(change);
+        if (old == null) {
+            requireMachines(layout, replicas);
+        }
+        return new Decision(
+                change,
+                List.of(name + ": " + (old == null ? "add it" : "replace it") + " with the restored data on "
+                        + layout.nameOf(self)
+                        + (replicas == 1 ? "" : ", and copy that until it has " + replicas + " replicas")));
+    }
+
+    /** Finds out whether a machine may go down now. */
+    public CompletableFuture<OkToStopResponse> okToStop(OkToStopRequest request) {
+        return withLayout(layout -> layout).thenCompose(layout -> {
+            long machine = machine(layout, request.getMachine()).id();
+            var members = first.node().status().configuration();
+            return survey.ask(members.members(), /* confirm= */ true).thenApply(states -> {
+                LongPredicate isCurrent =
+                        id -> states.containsKey(id) && states.get(id).isCurrent();
+                var check = new OkToStop(layout, members, isCurrent, machine, request.getRestart());
+                return OkToStopResponse.newBuilder()
+                        .addAllObstacles(check.obstacles())
+                        .build();
+            });
+        });
+    }
+
     /** Describes one keyspace or all, and all machines. */
     public CompletableFuture<KeyspaceStatusResponse> status(KeyspaceStatusRequest request) {
-        return withLayout(layout -> new StatusReport(
-                        layout, Planner.plan(layout, group -> true, Planner.COPIES_AT_ONCE))
-                .of(
-                        request.getName().isEmpty()
-                                ? layout.catalog().keyspaces()
-                                : List.of(keyspace(layout, request.getName()))));
+        return withLayout(layout -> layout).thenCompose(layout -> status(layout, request));
+    }
+
+    /** Like {@link #status}, as far as this machine has applied the log. */
+    public CompletableFuture<KeyspaceStatusResponse> localStatus(KeyspaceStatusRequest request) {
+        return first.requests().readNow(this::permittedLayout).thenCompose(layout -> status(layout, request));
+    }
+
+    private CompletableFuture<KeyspaceStatusResponse> status(Layout layout, KeyspaceStatusRequest request) {
+        var keyspaces = request.getName().isEmpty()
+                ? layout.catalog().keyspaces()
+                : List.of(keyspace(layout, request.getName()));
+        var plan = Planner.plan(layout, group -> true, Planner.COPIES_AT_ONCE);
+        var asked = request.getWithAlarms() && !keyspaces.isEmpty() ? survey : ReplicaSurvey.NOBODY;
+        return asked.ask(
+                        layout.members().stream()
+                                .filter(Machine::isUp)
+                                .map(Machine::id)
+                                .toList(),
+                        /* confirm= */ false)
+                .thenApply(states -> new StatusReport(layout, plan, states).of(keyspaces));
     }
 
     private CompletableFuture<KeyspacePlan> decide(boolean isDryRun, Function<Layout, Decision> decision) {
@@ -279,11 +397,13 @@ public final class KeyspaceAdmin {
     }
 
     private <T> CompletableFuture<T> withLayout(Function<Layout, T> question) {
-        return first.requests().read(() -> {
-            var layout = new Layout(first.store().catalog(), first.machineNames());
-            new Access(first.store().auth(), caller).requireRoot();
-            return question.apply(layout);
-        });
+        return first.requests().read(() -> question.apply(permittedLayout()));
+    }
+
+    private Layout permittedLayout() throws KvException {
+        var layout = new Layout(first.store().catalog(), first.machineNames());
+        new Access(first.store().auth(), caller).requireRoot();
+        return layout;
     }
 
     /** The plan if all machines had reported, and nothing had to wait for its turn. */

@@ -93,8 +93,7 @@ final class Layout {
     }
 
     boolean hasMajority(Keyspace keyspace) {
-        return 2 * workingVoters(keyspace)
-                > keyspace.replicas().stream().filter(keyspace::votes).count();
+        return keyspace.isMajority(this::works);
     }
 
     /** How many replicas are being copied to their machines. */

@@ -10,6 +10,9 @@ import io.raftkv.server.catalog.Assignment.Stage;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.Changes;
 import io.raftkv.server.catalog.Keyspace;
+import io.raftkv.server.catalog.Machine;
+import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.CatalogChange.Report.Event;
 import java.time.Duration;
@@ -42,6 +45,7 @@ final class LocalReplica {
     private @Nullable RaftNode<?> node;
     private volatile @Nullable Throwable failure;
     private boolean isCreated;
+    private volatile boolean allUnderstand;
     private String trouble = "";
     private long retryAt;
 
@@ -70,7 +74,7 @@ final class LocalReplica {
 
     /** Whether its successor on this machine would probably fail in the same way. */
     boolean hasFailed() {
-        return !trouble.isEmpty() && !trouble.equals(MISSING);
+        return !trouble.isEmpty() && !trouble.equals(MISSING) && !trouble.equals(Assignment.NEVER_USED);
     }
 
     /**
@@ -87,7 +91,7 @@ final class LocalReplica {
             stop();
             suffer(keyspace, "it has failed: " + reasonOf(ofNode), now);
         }
-        if (node != null || now < retryAt) {
+        if (node != null || now < retryAt || trouble.equals(Assignment.NEVER_USED)) {
             return;
         }
         try {
@@ -98,13 +102,58 @@ final class LocalReplica {
                     isCreated = true;
                     trouble = "";
                 }
-            } else if (site.has(replica)) {
+            } else if (site.has(replica) || isAdopted(keyspace)) {
                 start(new Launch(keyspace, replica), now);
             } else if (isCurrent) { // otherwise it may just have been removed
                 suffer(keyspace, MISSING, now);
             }
         } catch (RuntimeException e) {
             suffer(keyspace, "it cannot start: " + reasonOf(e), now);
+        }
+    }
+
+    private boolean isAdopted(Keyspace keyspace) {
+        return keyspace.origin() != 0
+                && keyspace.founders().containsKey(replica.server())
+                && site.adopt(new Launch(keyspace, replica));
+    }
+
+    /**
+     * Lets a keyspace begin again if too many founders were lost before its first election. An empty log proves that this
+     * founder has not helped to commit anything, and its deletion that it never will.
+     */
+    void giveUpIfNeverUsed(Catalog catalog, Keyspace keyspace, long now) {
+        RaftNode<?> running = node;
+        if (running == null
+                || keyspace.term() > 0
+                || running.status().lastLogIndex() > 0
+                || !keyspace.founders().containsKey(replica.server())) {
+            return;
+        }
+        boolean mayElect = keyspace.isMajority(founder ->
+                !founder.isLost() && catalog.machine(founder.machine()).health() != Machine.Health.GONE);
+        if (mayElect || !attempts.mayBegin(now)) {
+            return;
+        }
+        if (!allUnderstand) {
+            var level = new CommonLevel(first.node(), first.requests());
+            attempts.begin(
+                    level.ifReached(
+                                    CommonLevel.RECOVERY,
+                                    KvError.KEYSPACES_NOT_READY,
+                                    () -> CompletableFuture.completedFuture(true))
+                            .thenAccept(all -> allUnderstand = all),
+                    now);
+            return;
+        }
+        stop();
+        try {
+            if (running.raft().log().lastIndex() == 0) { // an entry may have arrived since the status
+                site.delete(replica);
+                suffer(keyspace, Assignment.NEVER_USED, now);
+            }
+        } catch (RuntimeException e) {
+            suffer(keyspace, "it cannot be deleted: " + reasonOf(e), now);
         }
     }
 
@@ -117,7 +166,7 @@ final class LocalReplica {
         if (launch.leadsFirst() && listening < keyspace.founders().size() / 2 && now < knownSince + FOUNDERS_NANOS) {
             return;
         }
-        // The lines of Raft have only the server's id, so this one says which keyspace they are about.
+
         LOG.info(
                 "starting a replica keyspace={} server={} replica={}",
                 keyspace.name(),

@@ -2,6 +2,7 @@ package io.raftkv.server.keyspace;
 
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.storage.Replica;
+import io.raftkv.server.catalog.Keyspace;
 import java.util.List;
 
 /**
@@ -20,6 +21,15 @@ public interface LocalReplicas {
 
     /** Creates an empty directory and an empty store, durably. */
     void create(Replica replica);
+
+    /**
+     * Makes the store that was prepared for a restored keyspace that of its founder, durably and at most once.
+     *
+     * @return false if there is no store with the id {@link Keyspace#origin}
+     */
+    default boolean adopt(Launch founder) {
+        return false;
+    }
 
     /** Starts a replica that this machine {@linkplain #has has}. If that fails, nothing of it is left running. */
     RaftNode<?> start(Launch launch);

@@ -113,7 +113,9 @@ final class Planner {
             return;
         }
         if (!layout.hasMajority(keyspace)) {
-            explain(keyspace, "has no majority; bring its machines back, or remove it");
+            explain(
+                    keyspace,
+                    "has no majority; bring its machines back. If they are lost for good, use kvctl keyspace recover or restore");
             return;
         }
         if (keyspace.staying().size() > keyspace.wantedReplicas()) {
@@ -187,7 +189,7 @@ final class Planner {
         String what = old == null ? "add a replica" : "move the replica on " + nameOf(old);
         Machine target = layout.best(freePlaces(keyspace, old)).orElseGet(() -> formerPlace(keyspace, old));
         long server = old == null ? 0 : old.server();
-        if (target == null && old != null && old.isLost()) {
+        if (target == null && old != null && (old.isLost() || makesWayForShrinking(keyspace, old))) {
             giveUp(keyspace, old, reason);
         } else if (target == null) {
             explainLackOfMachines(keyspace, "should " + what + ", because " + reason + ", but " + NO_PLACE);
@@ -199,6 +201,13 @@ final class Planner {
                     Changes.move(keyspace.group(), server, target.id(), reason),
                     what + (old == null ? " on " : " to ") + layout.nameOf(target.id()) + ", because " + reason);
         }
+    }
+
+    private boolean makesWayForShrinking(Keyspace keyspace, Assignment old) {
+        var others =
+                keyspace.staying().stream().filter(other -> !other.equals(old)).toList();
+        return layout.machineOf(old).shrinks()
+                && 2 * others.stream().filter(layout::works).count() > others.size();
     }
 
     private List<Machine> freePlaces(Keyspace keyspace, @Nullable Assignment old) {

@@ -11,10 +11,16 @@ import io.raftkv.server.catalog.Machine;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Describes keyspaces and machines to an operator. */
-record StatusReport(Layout layout, Plan plan) {
+/**
+ * Describes keyspaces and machines to an operator.
+ *
+ * @param states what replicas have reported, by their ids
+ */
+record StatusReport(Layout layout, Plan plan, Map<Long, ReplicaSurvey.State> states) {
 
     KeyspaceStatusResponse of(Collection<Keyspace> keyspaces) {
         var response = KeyspaceStatusResponse.newBuilder();
@@ -37,7 +43,7 @@ record StatusReport(Layout layout, Plan plan) {
                 .setWantedReplicas(keyspace.wantedReplicas())
                 .setQuotaBytes(keyspace.quotaBytes())
                 .setRate(layout.catalog().rateOf(keyspace.group()))
-                .setCondition(conditionOf(keyspace))
+                .setCondition(conditionOf(layout, keyspace))
                 .setLeader(leader == null ? "" : layout.nameOf(leader.machine()));
         for (Assignment replica : keyspace.replicas()) {
             status.addReplicas(ReplicaStatus.newBuilder()
@@ -50,6 +56,13 @@ record StatusReport(Layout layout, Plan plan) {
                 status.addNotes("the replica on " + layout.nameOf(replica.machine()) + " " + activity);
             }
         }
+        keyspace.replicas().stream()
+                .map(replica -> states.get(replica.server()))
+                .filter(Objects::nonNull)
+                .flatMap(state -> state.alarms().stream())
+                .distinct()
+                .forEach(alarm -> status.addAlarms(alarm)
+                        .addNotes("refuses writes because of the alarm " + alarm + "; kvctl diagnose says what to do"));
         plan.about(keyspace.group()).forEach(note -> status.addNotes((note.isStep() ? "next: " : "") + note.text()));
         return status.build();
     }
@@ -59,7 +72,7 @@ record StatusReport(Layout layout, Plan plan) {
         return leader != null && layout.works(leader) && layout.hasMajority(keyspace) ? leader : null;
     }
 
-    private Condition conditionOf(Keyspace keyspace) {
+    static Condition conditionOf(Layout layout, Keyspace keyspace) {
         if (!layout.catalog().needsFounders(keyspace) && !layout.hasMajority(keyspace)) {
             return Condition.NO_MAJORITY;
         }

@@ -30,6 +30,8 @@ record Shrinking(String statefulSet, Url domain, PeerClient peers, PrintWriter o
         DONE,
         /** A member was removed, and there may be more. */
         REMOVED_ONE,
+        /** The replicas of a member are being moved to the others, before it is removed. */
+        DRAINING,
         /** No remaining member has an answer that a majority has confirmed. */
         NO_MAJORITY
     }
@@ -68,10 +70,18 @@ record Shrinking(String statefulSet, Url domain, PeerClient peers, PrintWriter o
                 .filter(member -> !running.contains(member.getId()))
                 .findFirst()
                 .orElse(surplus.getFirst());
-        peers.dismiss(answered.getKey(), answered.getValue().getClusterId(), next.getId());
+        if (!peers.dismiss(answered.getKey(), answered.getValue().getClusterId(), next.getId())) {
+            return Progress.DRAINING;
+        }
         out.println("Member " + Long.toHexString(next.getId()) + " of pod " + statefulSet + "-" + ordinal(next)
                 + " removed");
         return Progress.REMOVED_ONE;
+    }
+
+    /** Why a pod of this set must not be restarted now. None if its server does not run, or cannot reach a majority anyway. */
+    List<String> obstaclesToRestart(int ordinal) throws PeerClient.NoAnswerException {
+        var own = peers.confirmedSurvey(List.of(url(ordinal))).get(url(ordinal));
+        return own == null ? List.of() : peers.obstaclesToRestart(url(ordinal), own.getMemberId());
     }
 
     /** The number of a pod of this set; empty for any other name. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -21,7 +22,10 @@ import picocli.CommandLine.Spec;
 @Command(name = "statefulset", description = "For the pods of a cluster in Kubernetes.")
 public final class StatefulSetCommand implements Runnable {
 
-    /** How long a pod that the set has given up tries to leave. Shorter than the grace period in the chart. */
+    /** How long the cluster may take to copy replicas. Shorter than the grace period in the chart. */
+    private static final Duration PATIENCE_FOR_COPIES = Duration.ofMinutes(14);
+
+    /** How long a pod that the set has given up tries to leave without progress. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** How long other pods try without progress. Most of them are only being restarted. */
@@ -44,8 +48,10 @@ public final class StatefulSetCommand implements Runnable {
     }
 
     @Command(
-            description = "Asks Kubernetes how many pods the StatefulSet should have, and removes the members of all"
-                    + " higher pods. Removes none if the set has no pods or was deleted.")
+            description =
+                    "Asks Kubernetes how many pods the StatefulSet should have, and drains and removes the members of all"
+                            + " higher pods. In a pod that stays, it then waits until that pod may be restarted. Does nothing if the set has no"
+                            + " pods or was deleted.")
     int shrink(
             @Parameters(paramLabel = "NAME", description = "The StatefulSet, in the namespace of this pod.")
                     String statefulSet,
@@ -86,7 +92,8 @@ public final class StatefulSetCommand implements Runnable {
     }
 
     private int shrink(Shrinking shrinking, int ownOrdinal) throws InterruptedException {
-        long since = System.nanoTime();
+        long begin = System.nanoTime();
+        long since = begin;
         var patience = SHORT_PATIENCE;
         for (int attempts = 1; ; attempts++) {
             String trouble;
@@ -95,6 +102,26 @@ public final class StatefulSetCommand implements Runnable {
                 int replicas = ApiServer.ofThisPod().replicas(shrinking.statefulSet());
                 patience = ownOrdinal >= replicas ? PATIENCE : SHORT_PATIENCE;
                 var progress = shrinking.attempt(replicas);
+                var obstacles = switch (progress) {
+                    case DRAINING -> List.of("the replicas of a member are still being moved");
+                    case DONE ->
+                        ownOrdinal >= 0 && ownOrdinal < replicas
+                                ? shrinking.obstaclesToRestart(ownOrdinal)
+                                : List.<String>of();
+                    case REMOVED_ONE, NO_MAJORITY -> List.<String>of();
+                };
+                if (!obstacles.isEmpty()) {
+                    since = System.nanoTime();
+                    if (since - begin > PATIENCE_FOR_COPIES.toNanos()) {
+                        spec.commandLine()
+                                .getErr()
+                                .println("kvutl statefulset shrink: " + String.join("; ", obstacles)
+                                        + ". See kvctl keyspace status");
+                        return ExitCode.SOFTWARE;
+                    }
+                    Thread.sleep(PAUSE.multipliedBy(4));
+                    continue;
+                }
                 if (progress == Shrinking.Progress.DONE) {
                     return ExitCode.OK;
                 }

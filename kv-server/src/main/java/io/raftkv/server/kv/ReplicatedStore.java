@@ -14,6 +14,7 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.backup.EtcdDatabase;
+import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
@@ -455,5 +456,10 @@ public final class ReplicatedStore {
             }
         });
         return answer;
+    }
+
+    /** The catalog of keyspaces, as far as this member has applied the log. */
+    public Catalog catalog() {
+        return store.catalog();
     }
 }

@@ -1,11 +1,13 @@
 package io.raftkv.server.kv;
 
+import io.raftkv.server.mvcc.Compaction;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The maximum size of this member's store. This member refuses a request that might exceed it, and raises the alarm
@@ -20,8 +22,10 @@ public final class SpaceQuota {
     public static final SpaceQuota NONE = new SpaceQuota(0, () -> 0);
 
     private final LongSupplier size;
+    private final @Nullable Compaction compaction;
     private final AtomicLong estimate;
     private volatile long bytes;
+    private volatile CompletableFuture<?> reclaiming = CompletableFuture.completedFuture(null);
     private volatile Supplier<CompletableFuture<?>> alarm = () -> CompletableFuture.completedFuture(null);
 
     /**
@@ -31,6 +35,12 @@ public final class SpaceQuota {
      * @param size measures the current size of the store
      */
     public SpaceQuota(long bytes, LongSupplier size) {
+        this(bytes, size, null);
+    }
+
+    /** A quota against which the versions that a compaction has freed do not count. Near the quota, their space is reclaimed. */
+    public SpaceQuota(long bytes, LongSupplier size, @Nullable Compaction compaction) {
+        this.compaction = compaction;
         this.bytes = Math.max(0, bytes);
         this.size = size;
         this.estimate = new AtomicLong(bytes); // measured at the first request
@@ -81,7 +91,14 @@ public final class SpaceQuota {
     }
 
     private long measure() {
-        long measured = size.getAsLong();
+        long freed = compaction == null ? 0 : compaction.reclaimableBytes();
+        long stored = size.getAsLong();
+        // Reclaiming rewrites the whole store, so it must gain much, unless nothing else helps.
+        boolean isWorthIt = stored >= bytes || (stored >= bytes / 4 * 3 && freed >= stored / 8);
+        if (compaction != null && freed > 0 && isWorthIt && reclaiming.isDone()) {
+            reclaiming = compaction.reclaim();
+        }
+        long measured = Math.max(0, stored - freed);
         estimate.set(measured);
         return measured;
     }

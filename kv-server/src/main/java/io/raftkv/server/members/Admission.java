@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,15 +96,27 @@ public final class Admission {
                 .thenCompose(checked -> enlistment.replace(newcomer, replaced));
     }
 
-    /** Removes a member. The id of the cluster shows which cluster is meant, so the request needs no token. */
-    public CompletableFuture<Roster> dismiss(DismissRequest request) {
+    /**
+     * Removes a member. The id of the cluster shows which cluster is meant, so the request needs no token.
+     *
+     * @param vacate drains a machine, and says whether it still has replicas
+     * @return false if the member stays until it has none
+     */
+    public CompletableFuture<Boolean> dismiss(DismissRequest request, LongFunction<CompletableFuture<Boolean>> vacate) {
         return enlistment.directory().latest().thenCompose(roster -> {
             requireTrust();
             if (request.getClusterId() != identity.clusterId()) {
                 throw new RefusedException("this server is " + identity);
             }
-            LOG.info("removing a member at the request of a peer member={}", Long.toHexString(request.getMemberId()));
-            return enlistment.changes().remove(request.getMemberId());
+            long id = request.getMemberId();
+            roster.require(id);
+            return vacate.apply(id).thenCompose(isDraining -> {
+                if (isDraining) {
+                    return CompletableFuture.completedFuture(false);
+                }
+                LOG.info("removing a member at the request of a peer member={}", Long.toHexString(id));
+                return enlistment.changes().remove(id).thenApply(after -> true);
+            });
         });
     }
 

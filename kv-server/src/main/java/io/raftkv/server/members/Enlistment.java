@@ -1,9 +1,11 @@
 package io.raftkv.server.members;
 
+import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.proto.NewcomerAnswer.Outcome;
 import io.raftkv.server.proto.NewcomerRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,8 +21,14 @@ public record Enlistment(MemberDirectory directory, MemberChanges changes, Repli
      *
      * @param id the id of the server's member, or of the other member with its peer URL; 0 if there is neither
      * @param roster the members
+     * @param keyspaces those that need a replica which the server would give up
      */
-    public record Answer(Outcome outcome, long id, Roster roster) {}
+    public record Answer(Outcome outcome, long id, Roster roster, List<String> keyspaces) {
+        /** An answer that concerns no keyspace. */
+        public Answer(Outcome outcome, long id, Roster roster) {
+            this(outcome, id, roster, List.of());
+        }
+    }
 
     /**
      * Finds the added member that a new server is. This is never a voter, because an added member must catch up before
@@ -56,8 +64,17 @@ public record Enlistment(MemberDirectory directory, MemberChanges changes, Repli
                         ? claim(there.id(), newcomer, roster)
                         : CompletableFuture.completedFuture(new Answer(Outcome.OTHER_MEMBER, there.id(), roster));
             }
-            return changes.replace(replaced)
-                    .thenCompose(added -> claim(added.member().id(), newcomer, added.roster()));
+            return changes.needing(replaced).thenCompose(needing -> {
+                var stranded = needing.stream()
+                        .filter(keyspace -> keyspace.replicas().stream()
+                                .anyMatch(replica -> newcomer.getReplicasList().contains(replica.server())))
+                        .map(Keyspace::name)
+                        .toList();
+                return stranded.isEmpty()
+                        ? changes.replace(replaced)
+                                .thenCompose(added -> claim(added.member().id(), newcomer, added.roster()))
+                        : CompletableFuture.completedFuture(new Answer(Outcome.REPLICAS_NEEDED, 0, roster, stranded));
+            });
         });
     }
 

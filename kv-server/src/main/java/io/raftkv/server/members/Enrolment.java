@@ -177,6 +177,11 @@ public final class Enrolment {
         new MemberFile(dataDir).write(new MemberFile.Content(identity, MemberFile.Progress.ENLISTED));
     }
 
+    /** Lets the only member of a restored cluster start without asking the servers in {@code --initial-cluster}. */
+    public static void markStarted(Path dataDir, ClusterIdentity identity) {
+        new MemberFile(dataDir).write(new MemberFile.Content(identity, MemberFile.Progress.STARTED));
+    }
+
     /** Recognizes the wrong data directory. Operators often delete the flags for the first start, so these may be missing. */
     private void requireSameMember(ClusterIdentity written) {
         String token = config.cluster().token();
@@ -256,7 +261,7 @@ public final class Enrolment {
                         + "), or correct --initial-advertise-peer-urls. The members are "
                         + NewcomerQuestion.print(answer.getMembersList()));
             case STARTED_BEFORE -> throw newcomer.startedBefore(answer);
-            case OTHER_MEMBER, UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
+            case OTHER_MEMBER, REPLICAS_NEEDED, UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
         };
     }
 

@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param aside the directory that receives the data
  */
-record FormerData(Path dataDir, Kind kind, Path aside) {
+public record FormerData(Path dataDir, Kind kind, Path aside) {
 
     /** Why the data is no longer used. */
-    enum Kind {
+    public enum Kind {
         /** An operator may want to examine it. */
         DAMAGED,
         /** Only the latest such data is kept, because a cluster can shrink and grow again and again without an operator. */
@@ -52,7 +52,7 @@ record FormerData(Path dataDir, Kind kind, Path aside) {
      */
     static FormerData prepare(ServerConfig config, Kind kind) {
         requireUnused(config);
-        var aside = config.dataDir().resolve(kind.word() + "-" + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
+        var aside = asideFor(config.dataDir(), kind);
         try {
             Files.createDirectories(aside);
             var probe = Files.write(config.dataDir().resolve(kind.word() + "-probe"), new byte[0]);
@@ -68,6 +68,31 @@ record FormerData(Path dataDir, Kind kind, Path aside) {
                             + ". Fix that and start again; the cluster has not replaced the member yet",
                     e);
         }
+    }
+
+    /**
+     * Moves only the damaged storage of the keyspaces besides the first, together with a copy of the file {@code member}.
+     *
+     * @return where it is now
+     * @throws StartRefusedException if it cannot be moved
+     */
+    public static Path moveKeyspacesAside(Path dataDir) {
+        var aside = asideFor(dataDir, Kind.DAMAGED);
+        try {
+            Files.copy(dataDir.resolve("member"), Files.createDirectories(aside).resolve("member"));
+            Files.move(dataDir.resolve("keyspaces"), aside.resolve("keyspaces"), StandardCopyOption.ATOMIC_MOVE);
+            NioDisk.open(dataDir).forceDirectory("");
+            return aside;
+        } catch (IOException e) {
+            throw new StartRefusedException(
+                    "the damaged directory keyspaces cannot be moved to " + aside + ": " + FileTrouble.reason(e)
+                            + ". Fix that and start again",
+                    e);
+        }
+    }
+
+    private static Path asideFor(Path dataDir, Kind kind) {
+        return dataDir.resolve(kind.word() + "-" + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
     }
 
     private static void requireUnused(ServerConfig config) {

@@ -3,6 +3,8 @@ package io.raftkv.server.members;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.catalog.CatalogException;
+import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.RetireMember;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,14 +92,48 @@ public record MemberChanges(
         return role == Member.Role.LEARNER ? new Step.AddLearner(id, address) : new Step.Join(id, address);
     }
 
-    /** Removes a member, which may be the leader or this one. */
+    /**
+     * Removes a member, which may be the leader or this one. Fails with a {@link CatalogException} if a keyspace needs its
+     * replica there. That is checked again before each attempt, because another member may have been removed meanwhile.
+     */
     public CompletableFuture<Roster> remove(long id) {
         return latest().thenCompose(roster -> {
             roster.require(id);
             requireAnotherVoter(roster, id);
-            return retire(id)
+            return requireDispensable(id)
+                    .thenCompose(dispensable -> retire(id))
                     .thenCompose(retired -> directory.timer().apply(NOTICE))
-                    .thenCompose(noticed -> make(change(new Step.Remove(id)), MemberError.NOT_FOUND));
+                    .thenCompose(noticed -> new ConfigurationChange(
+                                    node,
+                                    directory.timer(),
+                                    () -> permitted().thenCompose(caller -> requireDispensable(id)))
+                            .make(change(new Step.Remove(id)), MemberError.NOT_FOUND))
+                    .thenCompose(directory::after);
+        });
+    }
+
+    private CompletableFuture<?> requireDispensable(long id) {
+        return needing(id).thenAccept(keyspaces -> {
+            if (!keyspaces.isEmpty() && safety == MembershipChange.Safety.KEEP_LIVING_QUORUM) {
+                throw new CatalogException(
+                        CatalogException.Kind.FAILED_PRECONDITION,
+                        "without this member, these keyspaces would have no majority: "
+                                + keyspaces.stream().map(Keyspace::name).collect(Collectors.joining(", "))
+                                + ". Run 'kvctl keyspace drain --shrink " + Long.toHexString(id)
+                                + "' first. If its machine is"
+                                + " lost, recover, restore or remove them; see kvctl keyspace status");
+            }
+        });
+    }
+
+    /** The keyspaces that would have no majority without a member. Others whose removal has begun count as removed. */
+    CompletableFuture<List<Keyspace>> needing(long id) {
+        if (store.catalog().keyspaces().isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return store.retiredMembers().thenApply(retired -> {
+            var members = node.status().configuration().members();
+            return store.catalog().needing(id, other -> members.contains(other) && !retired.contains(other));
         });
     }
 

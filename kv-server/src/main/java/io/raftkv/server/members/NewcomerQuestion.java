@@ -1,5 +1,6 @@
 package io.raftkv.server.members;
 
+import io.raftkv.raft.storage.Replica;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
@@ -47,6 +48,15 @@ record NewcomerQuestion(ServerConfig config, NewcomerRequest request) {
     NewcomerQuestion inThePlaceOf(long member) {
         return new NewcomerQuestion(
                 config, request.toBuilder().setReplacedId(member).build());
+    }
+
+    /** The same request for a server that would give up the data of these replicas. */
+    NewcomerQuestion givingUp(List<Replica> replicas) {
+        return new NewcomerQuestion(
+                config,
+                request.toBuilder()
+                        .addAllReplicas(replicas.stream().map(Replica::server).toList())
+                        .build());
     }
 
     /** The peer URL of this server. */

@@ -22,6 +22,8 @@ import io.raftkv.server.proto.NewcomerRequest;
 import io.raftkv.server.proto.PeerDiscoveryGrpc;
 import io.raftkv.server.proto.PeerHashAnswer;
 import io.raftkv.server.proto.PeerHashRequest;
+import io.raftkv.server.proto.ReplicasAnswer;
+import io.raftkv.server.proto.ReplicasRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,6 +57,9 @@ public final class PeerClient {
     /** How long a cluster may take to accept a new server. It may have to elect a leader first. */
     private static final Duration NEWCOMER_PATIENCE = Duration.ofSeconds(20);
 
+    /** How long a replica may take to confirm that it is current. */
+    public static final Duration CONFIRMATION = Duration.ofSeconds(2);
+
     /** How long a server may take to read its entire store. */
     private static final Duration HASH_PATIENCE = Duration.ofMinutes(2);
 
@@ -64,8 +69,16 @@ public final class PeerClient {
     public static final class NoAnswerException extends Exception {
         private static final long serialVersionUID = 1;
 
-        private NoAnswerException(String reason) {
-            super(reason.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " "));
+        private final boolean isOfEarlierRelease;
+
+        private NoAnswerException(Status status) {
+            super(reason(status).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " "));
+            this.isOfEarlierRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
+        }
+
+        /** Whether the server runs, but does not know the question. */
+        public boolean isOfEarlierRelease() {
+            return isOfEarlierRelease;
         }
     }
 
@@ -233,11 +246,37 @@ public final class PeerClient {
     /**
      * Asks a server to remove a member.
      *
+     * @return false if the member is being drained first; ask again
      * @throws NoAnswerException if the member may not have been removed
      */
-    public void dismiss(Url url, long cluster, long member) throws NoAnswerException {
+    public boolean dismiss(Url url, long cluster, long member) throws NoAnswerException {
         var request = DismissRequest.newBuilder().setClusterId(cluster).setMemberId(member);
-        ask(url, PeerDiscoveryGrpc.getDismissMethod(), request.build(), NEWCOMER_PATIENCE);
+        return !ask(url, PeerDiscoveryGrpc.getDismissMethod(), request.build(), NEWCOMER_PATIENCE)
+                .getIsDraining();
+    }
+
+    /** Asks a server why a member must not be restarted now. A server of an earlier release knows no reason. */
+    public List<String> obstaclesToRestart(Url url, long member) throws NoAnswerException {
+        var request = DismissRequest.newBuilder().setMemberId(member).build();
+        try {
+            return ask(url, PeerDiscoveryGrpc.getOkToRestartMethod(), request, NEWCOMER_PATIENCE)
+                    .getObstaclesList();
+        } catch (NoAnswerException e) {
+            if (e.isOfEarlierRelease()) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    /** Asks a server how its replicas are doing. */
+    public ReplicasAnswer replicas(Url url, boolean confirm) throws NoAnswerException {
+        var request = ReplicasRequest.newBuilder().setConfirm(confirm).build();
+        return ask(
+                url,
+                PeerDiscoveryGrpc.getReplicasMethod(),
+                request,
+                confirm ? surveyPatience.plus(CONFIRMATION) : surveyPatience);
     }
 
     /** Offers a service at a URL, secured like the requests of this client. The caller must shut it down. */
@@ -255,7 +294,7 @@ public final class PeerClient {
                     CallOptions.DEFAULT.withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS),
                     question);
         } catch (StatusRuntimeException e) {
-            throw new NoAnswerException(reason(e.getStatus()));
+            throw new NoAnswerException(e.getStatus());
         } finally {
             channel.shutdownNow();
         }

@@ -240,7 +240,7 @@ final class Placement {
                 waitFor("no member has the peer URL of this server; add it (kvctl member add " + config.name()
                         + " --peer-urls=" + question.peerUrl() + ")");
             case STARTED_BEFORE, OTHER_MEMBER -> awaitData(answer);
-            case UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
+            case REPLICAS_NEEDED, UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
         };
     }
 

@@ -1,7 +1,14 @@
 package io.raftkv.server.members;
 
+import io.raftkv.raft.host.StoppedHost;
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.Replica;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,7 +95,7 @@ final class Rebuild {
     ClusterIdentity newIdentity() {
         requireNobodyRuns();
         var data = FormerData.prepare(config, FormerData.Kind.DAMAGED);
-        var newcomer = NewcomerQuestion.of(config, claim).inThePlaceOf(damaged);
+        var newcomer = NewcomerQuestion.of(config, claim).inThePlaceOf(damaged).givingUp(replicas());
         var answer = newcomer.ask(peers::replace);
         return switch (answer.getOutcome()) {
             case ENLISTED -> {
@@ -116,8 +123,28 @@ final class Rebuild {
                         + " new member at " + newcomer.peerUrl()
                         + " has been running; if its data is"
                         + " lost, too, use its id for --rebuild-from-peers, see kvctl member list");
+            case REPLICAS_NEEDED ->
+                throw new StartRefusedException(
+                        "--rebuild-from-peers would give up replicas that these keyspaces cannot replace: "
+                                + String.join(", ", answer.getKeyspacesList())
+                                + ". Nothing has changed. Start their other machines; or save"
+                                + " them with 'kvutl recover " + config.dataDir()
+                                + " --save=DIR' and put each back with 'kvctl keyspace"
+                                + " restore'. To give them up, move "
+                                + config.dataDir().resolve("keyspaces") + " away");
             case UNKNOWN, UNRECOGNIZED -> throw NewcomerQuestion.otherVersion();
         };
+    }
+
+    /** Those of the other keyspaces, which may be intact. */
+    private List<Replica> replicas() {
+        var directory = config.dataDir().resolve("keyspaces/raft");
+        try {
+            return Files.notExists(directory) ? List.of() : StoppedHost.replicasIn(NioDisk.open(directory));
+        } catch (IOException e) {
+            throw new StartRefusedException(
+                    directory + " cannot be read: " + FileTrouble.reason(e) + "; fix that and start again", e);
+        }
     }
 
     /** Checks that no server runs as this member elsewhere, because the rebuild would exclude it from the cluster. */

@@ -142,6 +142,14 @@ public final class Compaction implements AutoCloseable {
         return reclaimed;
     }
 
+    /**
+     * The size of the versions that were freed since the start or the last {@link #reclaim}, before compression. The store
+     * may have reclaimed some of that by itself. Safe for use by any thread.
+     */
+    public long reclaimableBytes() {
+        return reclamation.freedBytes();
+    }
+
     /** Stops the loop and cancels the futures of {@link #whenFreed}. */
     @Override
     public void close() {
@@ -236,7 +244,7 @@ public final class Compaction implements AutoCloseable {
         }
     }
 
-    private static void freeBehind(byte[] event, byte[] versionKey, long goal, Cursor keys, Transaction transaction) {
+    private void freeBehind(byte[] event, byte[] versionKey, long goal, Cursor keys, Transaction transaction) {
         boolean found = keys.seek(versionKey);
         if (found && Arrays.equals(keys.key(), versionKey)) {
             found = keys.next();
@@ -244,6 +252,7 @@ public final class Compaction implements AutoCloseable {
         if (found) {
             byte[] older = keys.key();
             if (VersionKey.sameUserKey(older, versionKey) && VersionKey.main(older) < goal) {
+                reclamation.freed(older.length + (long) keys.value().length);
                 transaction.delete(Space.KEYS, older);
             }
         }

@@ -2,12 +2,14 @@ package io.raftkv.server.mvcc;
 
 import io.raftkv.server.store.OrderedStore;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Returns freed space to the disk. This takes a long time, so it happens only on request. */
 final class Reclamation {
     private final OrderedStore store;
+    private final AtomicLong freedBytes = new AtomicLong();
 
     /** Completed by the next run; null if none is requested. */
     private @Nullable CompletableFuture<Void> wanted;
@@ -16,6 +18,15 @@ final class Reclamation {
 
     Reclamation(OrderedStore store) {
         this.store = store;
+    }
+
+    void freed(long bytes) {
+        freedBytes.addAndGet(bytes);
+    }
+
+    /** What was freed since the last run, whether that has succeeded or not. */
+    long freedBytes() {
+        return freedBytes.get();
     }
 
     /**
@@ -41,7 +52,13 @@ final class Reclamation {
             return;
         }
         try {
-            if (store.reclaim()) {
+            boolean isReclaimed;
+            try {
+                isReclaimed = store.reclaim();
+            } finally {
+                freedBytes.set(0);
+            }
+            if (isReclaimed) {
                 answer.complete(null);
             } else {
                 answer.completeExceptionally(new KvException(KvError.NO_SPACE));

@@ -39,7 +39,10 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
         CATALOG(6),
         KEYSPACE_SETTINGS(7),
         /** An earlier release would open a keyspace to everyone before it has copied its users. */
-        COPIED_AUTH(8);
+        COPIED_AUTH(8),
+
+        /** An earlier release would not find the data of a restored keyspace, and would stop shrinking the cluster. */
+        RESTORED_KEYSPACES(9);
 
         private final long version;
 

@@ -80,7 +80,7 @@ public final class Meters implements AutoCloseable {
     }
 
     /** Runs {@code update} before the meters are read, for meters whose labels change. */
-    void beforeEachScrape(Runnable update) {
+    public void beforeEachScrape(Runnable update) {
         updates.add(update);
     }
 

@@ -153,6 +153,9 @@ public final class ApplyBatch implements AutoCloseable {
             if (change.hasAddWithAuth()) {
                 format = format.atLeast(StoreState.Format.COPIED_AUTH);
             }
+            if (change.hasRestore() || change.hasShrink()) {
+                format = format.atLeast(StoreState.Format.RESTORED_KEYSPACES);
+            }
             return CatalogAnswer.getDefaultInstance();
         } catch (CatalogException refused) {
             return refused.toAnswer();

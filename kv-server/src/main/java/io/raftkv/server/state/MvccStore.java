@@ -499,6 +499,20 @@ public final class MvccStore {
         return new FrozenStore(store);
     }
 
+    /** A copy of the data, which is deleted when it is closed; null if the disk has too little space. */
+    public @Nullable OrderedStore temporaryCopy() {
+        OrderedStore copy = store.temporaryStore(store.sizeInBytes());
+        if (copy != null) {
+            try {
+                store.copyTo(copy);
+            } catch (RuntimeException e) {
+                copy.close();
+                throw e;
+            }
+        }
+        return copy;
+    }
+
     /** Frees the versions that a compaction has made unreadable. */
     public Compaction compaction() {
         return compaction;

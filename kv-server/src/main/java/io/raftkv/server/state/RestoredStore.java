@@ -3,6 +3,8 @@ package io.raftkv.server.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.client.proto.mvccpb.KeyValue;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.CatalogRecords;
 import io.raftkv.server.mvcc.Compaction;
 import io.raftkv.server.mvcc.EtcdEvent;
 import io.raftkv.server.mvcc.EtcdEvent.MalformedEventException;
@@ -34,6 +36,7 @@ public final class RestoredStore implements AutoCloseable {
     private final long finishedCompaction;
     private final Set<Long> leases = new HashSet<>();
     private AuthState auth = AuthState.INITIAL;
+    private boolean hasCatalog;
     private Transaction transaction;
     private int writes;
     private long bytes;
@@ -54,6 +57,12 @@ public final class RestoredStore implements AutoCloseable {
     public void add(AuthState users) {
         auth = users;
         AuthRecords.replace(transaction, AuthState.INITIAL, users);
+    }
+
+    /** Adds the catalog of keyspaces. */
+    public void add(Catalog catalog) {
+        hasCatalog = catalog.isUsed();
+        CatalogRecords.replace(transaction, Catalog.EMPTY, catalog);
     }
 
     /** Adds a lease. Its time begins when the cluster has its first leader. */
@@ -137,7 +146,8 @@ public final class RestoredStore implements AutoCloseable {
                         last.main(),
                         compactedRevision > 0 ? compactedRevision : StoreState.NEVER_COMPACTED,
                         appliedIndex,
-                        leases.isEmpty() ? StoreState.Format.KEYS : StoreState.Format.LEASES)
+                        (leases.isEmpty() ? StoreState.Format.KEYS : StoreState.Format.LEASES)
+                                .atLeast(hasCatalog ? StoreState.Format.RESTORED_KEYSPACES : StoreState.Format.KEYS))
                 .withAuthChangedAt(auth.changedAt());
         transaction.put(Space.META, StoreState.KEY, state.encode());
         commit();

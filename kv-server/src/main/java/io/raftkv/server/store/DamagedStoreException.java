@@ -42,4 +42,9 @@ public final class DamagedStoreException extends StorageException {
                 + ", but the store lacks some of the entries before, and there is no complete snapshot with"
                 + " them (was the directory 'store' removed or restored from an older copy?)");
     }
+
+    @Override
+    public boolean isLostData() {
+        return true;
+    }
 }

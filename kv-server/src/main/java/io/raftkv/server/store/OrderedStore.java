@@ -90,6 +90,32 @@ public interface OrderedStore extends AutoCloseable {
         }
     }
 
+    /** A new, empty store, which is deleted when it is closed; null if the disk has no room for so many bytes. */
+    default @Nullable OrderedStore temporaryStore(long bytes) {
+        return null;
+    }
+
+    /** Copies the committed state into an empty store. Needs memory for a few MiB. */
+    default void copyTo(OrderedStore empty) {
+        try (var view = view()) {
+            for (Space space : Space.values()) {
+                try (var entries = view.cursor(space)) {
+                    for (boolean found = entries.seek(new byte[0]); found; ) {
+                        try (var transaction = empty.begin()) {
+                            for (long bytes = 0; found && bytes < 1 << 20; found = entries.next()) {
+                                byte[] key = entries.key();
+                                byte[] value = entries.value();
+                                transaction.put(space, key, value);
+                                bytes += key.length + value.length;
+                            }
+                            transaction.commit();
+                        }
+                    }
+                }
+            }
+        }
+    }
+
     /** The size of the store, in bytes. */
     long sizeInBytes();
 

@@ -24,6 +24,7 @@ import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
+import io.raftkv.client.proto.raftkv.BackupGrpc;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.api.ExpectedRights.Row;
 import io.raftkv.server.api.json.JsonPaths;
@@ -240,7 +241,8 @@ class ChangedRightsIT {
     }
 
     private Supplier<CompletableFuture<Status>> open(int member, Route route, Row row) {
-        var headers = headers(route.keyspace, tokens.get(route.keyspace));
+        boolean isOfFirstUsers = BackupGrpc.SERVICE_NAME.equals(row.method().getServiceName());
+        var headers = headers(route.keyspace, tokens.get(isOfFirstUsers ? "default" : route.keyspace));
         var call = switch (route) {
             case JSON, JSON_TO_KEYSPACE -> null;
             case GRPC, GRPC_TO_KEYSPACE -> new TrialCall(channel(ports.get(member)), row.method(), headers);

@@ -57,12 +57,17 @@ import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.BackupGrpc;
+import io.raftkv.client.proto.raftkv.BackupRequest;
 import io.raftkv.client.proto.raftkv.DrainMachineRequest;
 import io.raftkv.client.proto.raftkv.KeyspaceStatusRequest;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
+import io.raftkv.client.proto.raftkv.LogRequest;
 import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.OkToStopRequest;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.RestoreKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SessionGrpc;
 import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceRequest;
@@ -102,6 +107,9 @@ final class ExpectedRights {
      * permissions answers them from its state before that change.
      */
     static final Set<MethodDescriptor<?, ?>> OF_OWN_STATE = Set.of(
+            KeyspacesGrpc.getLocalStatusMethod(),
+            BackupGrpc.getSnapshotMethod(),
+            BackupGrpc.getLogMethod(),
             ClusterGrpc.getMemberListMethod(),
             MaintenanceGrpc.getStatusMethod(),
             MaintenanceGrpc.getDefragmentMethod(),
@@ -187,6 +195,11 @@ final class ExpectedRights {
                 new Row(KeyspacesGrpc.getMoveMethod(), MoveKeyspaceRequest.getDefaultInstance(), "-----y"),
                 new Row(KeyspacesGrpc.getDrainMethod(), DrainMachineRequest.getDefaultInstance(), "-----y"),
                 new Row(KeyspacesGrpc.getStatusMethod(), KeyspaceStatusRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getLocalStatusMethod(), KeyspaceStatusRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getOkToStopMethod(), OkToStopRequest.getDefaultInstance(), "-----y"),
+                new Row(KeyspacesGrpc.getRestoreMethod(), RestoreKeyspaceRequest.getDefaultInstance(), "-----y"),
+                new Row(BackupGrpc.getSnapshotMethod(), BackupRequest.getDefaultInstance(), "-----y"),
+                new Row(BackupGrpc.getLogMethod(), LogRequest.getDefaultInstance(), "-----y"),
                 new Row(SessionGrpc.getOpenMethod(), OpenSessionRequest.getDefaultInstance(), "--yyyy"),
                 new Row(
                         LockGrpc.getLockMethod(),

@@ -3,8 +3,8 @@ package io.raftkv.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.sim.Damage;
-import io.raftkv.server.backup.command.BackupException;
 import io.raftkv.server.backup.command.SnapshotStatus;
+import io.raftkv.server.backup.restore.BackupException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

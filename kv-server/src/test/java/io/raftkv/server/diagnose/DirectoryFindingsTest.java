@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class RecoveryTest {
+class DirectoryFindingsTest {
     private static final Configuration FIVE = Configuration.of(1L, 2L, 3L, 4L, 5L);
 
     @Test
@@ -23,11 +23,11 @@ class RecoveryTest {
     }
 
     @Test
-    void withoutAMajorityTheBestMemberIsTheOneWithTheLatestStore() {
+    void withoutAMajorityTheBestMemberIsTheOneWithTheLatestLog() {
         var advice = first(intact(7, 1, 30, 10), intact(7, 2, 25, 20));
 
-        assertThat(advice.cause()).startsWith("the best member to recover from is n2");
-        assertThat(advice.remedy()).contains("lacks the last 5 entries");
+        assertThat(advice.cause()).startsWith("the best member to recover from is n1");
+        assertThat(advice.remedy()).contains("kvutl recover");
     }
 
     @Test
@@ -37,7 +37,7 @@ class RecoveryTest {
         assertThat(findings)
                 .extracting(Finding::problem)
                 .startsWith(Problem.OTHER_CLUSTER, Problem.DUPLICATE_NAME, Problem.RECOVERY);
-        assertThat(findings.get(2).cause()).contains("with revision 10", "not a majority");
+        assertThat(findings.get(2).cause()).contains("ends at entry 10", "not a majority");
     }
 
     private static Finding first(Directory... directories) {
@@ -45,12 +45,12 @@ class RecoveryTest {
     }
 
     private static List<Finding> judge(Directory... directories) {
-        return new Report("", Recovery.judge(List.of(directories))).findings();
+        return new Report("", DirectoryFindings.judge(List.of(directories))).findings();
     }
 
     private static Directory intact(long cluster, long id, long lastIndex, long applied) {
         var owner = new ClusterIdentity(cluster, id, "n" + id, ClusterIdentity.Origin.FOUNDER, "", List.of());
         return new Directory.Intact(
-                Path.of("d" + id), owner, new LogPosition(lastIndex, 1), FIVE, applied, applied, false);
+                Path.of("d" + id), owner, new LogPosition(lastIndex, 1), FIVE, applied, applied, List.of());
     }
 }

@@ -446,4 +446,37 @@ class ControlPlaneTest {
                         == 4 + machines.keyspace("b").wantedReplicas());
         assertThat(names).as("seed " + seed).allMatch(name -> machines.write(name) == 2);
     }
+
+    @Test
+    void keyspaceThatLosesOneOfTwoFoundersBeforeItsFirstElectionBeginsAgain() {
+        var machines = new Machines(1, 3);
+        LongStream.rangeClosed(1, 3).forEach(id -> machines.site(id).failsToStart = id != 1);
+        machines.admin(admin -> admin.drain(drain(3).build()));
+        machines.admin(admin -> admin.add(
+                AddKeyspaceRequest.newBuilder().setName("a").setReplicas(2).build()));
+        machines.until(() -> machines.keyspace("a").replicas().stream().anyMatch(Assignment::isLost));
+
+        machines.cluster.crash(2);
+        machines.site(3).failsToStart = false;
+        machines.admin(admin -> admin.drain(drain(3).setUndo(true).build()));
+
+        machines.until(() -> machines.isWhole("a"));
+        assertThat(machines.machinesOf("a")).containsExactlyInAnyOrder(1L, 3L);
+        assertThat(machines.write("a")).isEqualTo(1);
+    }
+
+    @Test
+    void shrinkingGivesUpReplicasButNeverTheLastOne() {
+        var machines = new Machines(1, 3);
+        machines.add("a", 3);
+        machines.write("a");
+
+        LongStream.rangeClosed(1, 3)
+                .forEach(id -> machines.admin(
+                        admin -> admin.drain(drain(id).setShrink(true).build())));
+        machines.runFor(60);
+
+        assertThat(machines.machinesOf("a")).hasSize(1);
+        assertThat(machines.write("a")).isEqualTo(2);
+    }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.server.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;

@@ -116,7 +116,9 @@ class PlannerTest {
         cluster.apply(Changes.judge(2, Health.GONE));
 
         assertThat(cluster.plan().steps()).isEmpty();
-        assertThat(cluster.notes()).containsExactly("a: has no majority; bring its machines back, or remove it");
+        assertThat(cluster.notes())
+                .containsExactly(
+                        "a: has no majority; bring its machines back. If they are lost for good, use kvctl keyspace recover or restore");
     }
 
     @Test

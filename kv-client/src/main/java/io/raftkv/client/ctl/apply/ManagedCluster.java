@@ -2,15 +2,18 @@ package io.raftkv.client.ctl.apply;
 
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
+import io.raftkv.client.KeyspaceList;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.RequestRefusedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
 
     private static final String WRONG_PASSWORD = "authentication failed";
+    private static final Duration MAX_DRAIN = Duration.ofMinutes(30);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
 
     /** What a member says about itself. */
     record State(Member member, Endpoint endpoint, MemberStatus status) {}
@@ -151,7 +156,36 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
                         .distinct()
                         .toList(),
                 login);
+        drain(id);
         client.memberRemove(id);
+    }
+
+    /** Waits while replicas can leave the machine. If others remain, the cluster refuses the removal, and says why. */
+    private void drain(long id) {
+        if (!hasMovableReplicas(id)) {
+            return;
+        }
+        client.keyspaces().drainToShrink(Long.toHexString(id));
+        long deadline = System.nanoTime() + MAX_DRAIN.toNanos();
+        while (hasMovableReplicas(id)
+                && System.nanoTime() - deadline < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+        }
+    }
+
+    private boolean hasMovableReplicas(long id) {
+        try {
+            return client.keyspaces().status().keyspaces().stream()
+                    .filter(keyspace -> keyspace.condition() != KeyspaceList.Condition.NO_MAJORITY)
+                    .flatMap(keyspace -> keyspace.replicas().stream())
+                    .anyMatch(replica -> replica.machineId() == id);
+        } catch (RequestRefusedException refused) {
+            if (refused.code().equals("UNIMPLEMENTED")) { // an etcd
+                return false;
+            }
+            throw refused;
+        }
     }
 
     @Override

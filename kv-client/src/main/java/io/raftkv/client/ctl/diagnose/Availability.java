@@ -120,9 +120,8 @@ record Availability(Facts facts, Consumer<Finding> findings) {
                 "the cluster has lost its majority and accepts no writes: " + lost.size() + " of " + voters
                         + " voters do not answer: "
                         + lost.stream().map(member -> facts.name(member.id())).collect(Collectors.joining(", ")),
-                "start them. If they are lost for good, keep " + facts.name(best)
-                        + " running, which has the latest data: run 'kvctl --endpoints=" + best.endpoint()
-                        + " snapshot save last.db', and restore that to a new cluster");
+                "start them. If they are lost for good, stop the others and run 'kvutl recover' on their data directories; or restart only "
+                        + facts.name(best) + ", which has applied most, with --force-new-cluster");
     }
 
     private static boolean votes(Member member) {

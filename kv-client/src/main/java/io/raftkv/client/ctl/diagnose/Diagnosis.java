@@ -19,6 +19,7 @@ public final class Diagnosis {
     public List<Finding> findings(long maxClientRate) {
         var findings = new ArrayList<Finding>();
         new Availability(facts, findings::add).check();
+        new KeyspaceHealth(facts, findings::add).check();
         new Certificates(facts, findings::add).check();
         new Differences(facts, findings::add).check();
         new Resources(facts, findings::add).check();

@@ -30,6 +30,8 @@ public enum Problem {
     PEER_REFUSED(Severity.WARNING),
     /** A member or an endpoint does not answer. */
     MEMBER_DOWN(Severity.WARNING),
+    /** A keyspace lacks replicas, or has not begun. */
+    KEYSPACE_DEGRADED(Severity.WARNING),
     /** Several members have the same name. */
     DUPLICATE_NAME(Severity.WARNING),
     /** A clock differs from the others. */

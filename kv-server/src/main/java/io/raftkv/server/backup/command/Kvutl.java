@@ -1,6 +1,7 @@
 package io.raftkv.server.backup.command;
 
 import io.raftkv.client.ctl.BadUsage;
+import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.diagnose.DiagnoseCommand;
@@ -51,6 +52,7 @@ public final class Kvutl implements Runnable {
         }
         return new CommandLine(new Kvutl())
                 .addSubcommand(new SnapshotCommand(out))
+                .addSubcommand(new RecoverCommand(out))
                 .addSubcommand(new DiagnoseCommand(out))
                 .addSubcommand(new StatefulSetCommand())
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -1,6 +1,9 @@
 package io.raftkv.server.backup.command;
 
+import io.raftkv.client.ctl.BackupCatalog;
 import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.server.backup.restore.BackupException;
+import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -9,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The snapshots in a directory whose names begin with a prefix and end with {@code .db}. */
+/** The snapshots in a directory whose names begin with a prefix and end with {@code .db}, and the backups that end with {@code .backup}. */
 record OldSnapshots(Path directory, String prefix) {
 
     private record Snapshot(Path file, long written) {}
@@ -33,7 +36,7 @@ record OldSnapshots(Path directory, String prefix) {
                     .map(Snapshot::file)
                     .toList();
             for (var file : old) {
-                Files.delete(file);
+                DirectoryTree.delete(file);
             }
             return old;
         } catch (IOException e) {
@@ -43,6 +46,9 @@ record OldSnapshots(Path directory, String prefix) {
 
     private boolean isSnapshot(Path file) {
         var name = file.getFileName().toString();
-        return name.startsWith(prefix) && name.endsWith(".db") && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+        return name.startsWith(prefix)
+                && (name.endsWith(".backup")
+                        ? !Files.isSymbolicLink(file) && Files.exists(file.resolve(BackupCatalog.FILE))
+                        : name.endsWith(".db") && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS));
     }
 }

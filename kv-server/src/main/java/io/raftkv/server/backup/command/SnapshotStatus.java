@@ -3,6 +3,8 @@ package io.raftkv.server.backup.command;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.server.backup.Buckets;
+import io.raftkv.server.backup.restore.BackupException;
+import io.raftkv.server.backup.restore.SnapshotFile;
 import io.raftkv.server.bbolt.DamagedFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

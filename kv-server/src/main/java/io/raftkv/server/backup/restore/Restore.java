@@ -1,164 +1,186 @@
-package io.raftkv.server.backup.command;
+package io.raftkv.server.backup.restore;
 
-import io.raftkv.client.proto.etcdserverpb.AlarmMember;
-import io.raftkv.client.proto.etcdserverpb.AlarmType;
-import io.raftkv.raft.core.Effects;
-import io.raftkv.raft.core.LogPosition;
-import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.client.ctl.BackupCatalog;
+import io.raftkv.raft.host.StoppedHost;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.RaftStorage;
+import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.raft.storage.StorageOptions;
-import io.raftkv.server.backup.AuthBuckets;
-import io.raftkv.server.backup.Buckets;
-import io.raftkv.server.backup.LeaseRecord;
-import io.raftkv.server.bbolt.BoltReader;
-import io.raftkv.server.bbolt.DamagedFileException;
+import io.raftkv.server.catalog.Assignment;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.catalog.CatalogException;
+import io.raftkv.server.catalog.Changes;
+import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.Enrolment;
-import io.raftkv.server.mvcc.EtcdEvent.MalformedEventException;
-import io.raftkv.server.mvcc.Revision;
-import io.raftkv.server.state.RestoredStore;
+import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import io.raftkv.server.store.rocksdb.RocksStore;
+import io.raftkv.server.store.rocksdb.SharedRocks;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the data directory of one member of a new cluster that begins with the data of a snapshot. All members need the
- * same snapshot.
+ * Writes the data directory of one member of a new cluster that begins with the data of a snapshot, or with all keyspaces
+ * of a backup. All members need the same one: each derives the same cluster id and the same places of the replicas from it.
  *
- * <p>The snapshot stands for the first log entry, so a member that is added later receives it from another member. The
- * server refuses a directory that is not complete.
+ * <p>The log of the first keyspace is written last. The server refuses a directory without it.
  *
- * @param snapshot the file
- * @param digestPolicy what the digest of the file is needed for
- * @param authPolicy whether to restore the users and roles
+ * @param source a snapshot, or the directory of a backup
+ * @param digestPolicy what the digests of the files are needed for
+ * @param store how to restore the first keyspace. The others always keep their users
  * @param own the member whose directory is written
  * @param members all members of the new cluster
  * @param token distinguishes clusters with the same members
  * @param dataDir the directory, which must not exist or be empty
- * @param addedRevisions how far the revision is raised; if it is, all earlier revisions are compacted
+ * @param progress receives a line before each keyspace besides the first
  */
-record Restore(
-        Path snapshot,
+public record Restore(
+        Path source,
         DigestPolicy digestPolicy,
-        AuthPolicy authPolicy,
+        StoreRestore store,
         InitialMember own,
         List<InitialMember> members,
         String token,
         Path dataDir,
-        long addedRevisions) {
-
-    private static final long TERM = 1;
-    private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
+        Consumer<String> progress) {
 
     /** Whether a snapshot without a matching digest is refused. */
-    enum DigestPolicy {
+    public enum DigestPolicy {
+        /** It is refused. */
         REQUIRED,
+        /** It is restored. */
         IGNORED
-    }
-
-    /** Whether the new cluster has the users and roles of the old one, and needs them if the old one did. */
-    enum AuthPolicy {
-        KEPT,
-        DROPPED
     }
 
     /**
      * What was restored.
      *
-     * @param revision the revision of the new cluster
-     * @param leases the number of leases
-     * @param left what was not restored, in words
+     * @param first the result for the first keyspace
+     * @param notes sentences about the other keyspaces
      */
-    record Result(long revision, long leases, List<String> left) {}
+    public record Result(ClusterIdentity identity, StoreRestore.Result first, List<String> notes) {}
 
     /**
      * Writes the directory. If that fails, it is deleted again.
      *
-     * @throws BackupException if the snapshot or the directory cannot be used
+     * @throws BackupException if the source or the directory cannot be used
      */
-    Result run() throws BackupException {
-        requireEmpty();
+    public Result run() throws BackupException {
+        requireEmpty(dataDir);
+        if (!Files.isDirectory(source)) {
+            return write(source, List.of(), digest(source));
+        }
+        var listed = catalogOf(source).keyspaces();
+        var first = listed.stream()
+                .filter(each -> each.name().equals(BackupCatalog.FIRST) && each.state() != BackupCatalog.State.MISSING)
+                .findFirst()
+                .orElseThrow(
+                        () -> new BackupException("the backup " + source + " lacks the keyspace default; restore its"
+                                + " other keyspaces into a running cluster with 'kvctl keyspace restore'"));
+        var data = new StringBuilder();
+        for (var each : listed) {
+            if (each.state() != BackupCatalog.State.MISSING) {
+                String digest = digest(each.fileIn(source));
+                if (digestPolicy == DigestPolicy.REQUIRED) {
+                    requireListed(source, each, digest);
+                }
+                data.append(List.of(
+                        each.name(), each.replicas(), each.quotaBytes(), each.rate(), each.copiesAuth(), digest));
+            }
+        }
+        return write(first.fileIn(source), listed, data.toString());
+    }
+
+    /**
+     * The list of the keyspaces in a backup.
+     *
+     * @throws BackupException if the directory is not a complete backup
+     */
+    public static BackupCatalog catalogOf(Path backup) throws BackupException {
+        var file = backup.resolve(BackupCatalog.FILE);
+        try {
+            return BackupCatalog.readFrom(backup);
+        } catch (NoSuchFileException missing) {
+            throw new BackupException(
+                    backup + " is a directory, not a snapshot or a complete backup: it has no " + BackupCatalog.FILE,
+                    missing);
+        } catch (IOException e) {
+            throw new BackupException(file + " cannot be read: " + FileTrouble.reason(e), e);
+        } catch (IllegalArgumentException invalid) {
+            throw new BackupException(file + " cannot be used: " + invalid.getMessage(), invalid);
+        }
+    }
+
+    /** Refuses a snapshot that was not saved together with the rest of a backup. */
+    public static void requireListed(Path backup, BackupCatalog.Entry keyspace, String digest) throws BackupException {
+        if (!digest.equals(keyspace.sha256())) {
+            throw new BackupException(keyspace.fileIn(backup) + " is not the snapshot that " + BackupCatalog.FILE
+                    + " lists; copy the whole backup again");
+        }
+    }
+
+    /** Refuses a directory that has any content. */
+    public static void requireEmpty(Path directory) throws BackupException {
+        if (Files.notExists(directory)) {
+            return;
+        }
+        try (var files = Files.list(directory)) {
+            if (files.findAny().isPresent()) {
+                throw new BackupException("data directory " + directory + " is not empty: choose another --data-dir, or"
+                        + " move the old data away");
+            }
+        } catch (IOException e) {
+            throw new BackupException("data directory " + directory + " cannot be read: " + FileTrouble.reason(e), e);
+        }
+    }
+
+    private String digest(Path snapshot) throws BackupException {
         try (var file = SnapshotFile.open(snapshot)) {
             boolean isChecked = digestPolicy == DigestPolicy.REQUIRED;
             if (isChecked && !file.hasDigest()) {
                 throw new BackupException(snapshot + " has no SHA-256 digest at its end: it is incomplete, or a copy of"
                         + " an etcd's database; for a copy, add --skip-hash-check");
             }
-            var identity = ClusterIdentity.restored(own, members, token, file.digest(isChecked) + "+" + addedRevisions);
-            try {
-                var database = file.database();
-                var left = listOmitted(database);
-                return write(database, identity, left);
-            } catch (IOException e) {
-                throw file.unusable(e);
-            }
+            return file.digest(isChecked);
         }
     }
 
-    private void requireEmpty() throws BackupException {
-        if (!Files.exists(dataDir)) {
-            return;
-        }
-        try (var files = Files.list(dataDir)) {
-            if (files.findAny().isPresent()) {
-                throw new BackupException("data directory " + dataDir + " is not empty: choose another --data-dir, or"
-                        + " move the old data away");
-            }
-        } catch (IOException e) {
-            throw new BackupException("data directory " + dataDir + " cannot be read: " + FileTrouble.reason(e), e);
-        }
-    }
-
-    /** What is not restored. */
-    private List<String> listOmitted(BoltReader database) throws IOException {
-        if (!database.buckets().contains(Buckets.KEY)) {
-            throw new DamagedFileException("it has no bucket " + Buckets.KEY);
-        }
-        var left = new ArrayList<String>();
-        int users = read(database, Buckets.AUTH_USERS).size();
-        int roles = read(database, Buckets.AUTH_ROLES).size();
-        if (authPolicy == AuthPolicy.DROPPED && users + roles > 0) {
-            left.add("users (" + users + ") and roles (" + roles
-                    + "); everyone who can reach the new cluster can read and" + " write everything");
-        }
-        database.forEach(Buckets.ALARM, (alarm, nothing) -> {
-            if (AlarmMember.parseFrom(alarm).getAlarm() == AlarmType.CORRUPT) {
-                left.add("the alarm CORRUPT: the old cluster had found that its members had different data");
-            }
-        });
-        return left;
-    }
-
-    private Result write(BoltReader database, ClusterIdentity identity, List<String> left)
-            throws IOException, BackupException {
+    private Result write(Path first, List<BackupCatalog.Entry> listed, String data) throws BackupException {
+        var identity = ClusterIdentity.restored(own, members, token, data + "+" + store.addedRevisions());
+        var catalog = place(listed, identity);
         boolean isComplete = false;
         try {
             Enrolment.restore(dataDir, identity);
-            Result result;
+            StoreRestore.Result result;
             try (var rocks = RocksStore.open(dataDir.resolve("store"))) {
-                result = fill(rocks, database, authPolicy, addedRevisions, left);
+                result = fill(rocks, first, store, catalog);
             }
-            beginLog(identity);
+            writeReplicas(listed, catalog, identity);
+            RaftStorage.bootstrap(
+                    NioDisk.open(dataDir.resolve("raft")),
+                    new Identity(identity.clusterId(), identity.memberId()),
+                    StoreRestore.logStart(identity.firstConfiguration()));
             isComplete = true;
-            return result;
+            return new Result(identity, result, notes(listed, catalog));
         } catch (StorageException | StartRefusedException e) {
             throw new BackupException(String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new BackupException(
+                    "data directory " + dataDir + " cannot be written to: " + FileTrouble.reason(e), e);
         } finally {
             if (!isComplete) {
                 deleteIncomplete();
@@ -166,58 +188,86 @@ record Restore(
         }
     }
 
-    /** Writes the data of a snapshot to an empty store. */
-    static Result fill(
-            OrderedStore empty, BoltReader database, AuthPolicy authPolicy, long addedRevisions, List<String> left)
-            throws IOException {
-        var meta = read(database, Buckets.META);
-        long finished = revision(meta, Buckets.FINISHED_COMPACTION);
-        long compacted = Math.max(finished, revision(meta, Buckets.SCHEDULED_COMPACTION));
-        try (var store = new RestoredStore(empty, finished)) {
-            if (authPolicy == AuthPolicy.KEPT) {
-                store.add(AuthBuckets.read(
-                        read(database, Buckets.AUTH),
-                        read(database, Buckets.AUTH_USERS),
-                        read(database, Buckets.AUTH_ROLES),
-                        ClusterIdentity.RESTORED_INDEX));
+    /** Deals the replicas out to the members in turn. The controller later adds missing ones, and separates failure domains. */
+    private Catalog place(List<BackupCatalog.Entry> listed, ClusterIdentity identity) throws BackupException {
+        var catalog = Catalog.EMPTY;
+        var machines = new ArrayList<>(identity.addresses().keySet());
+        for (var each : listed) {
+            if (each.name().equals(BackupCatalog.FIRST) || each.state() == BackupCatalog.State.MISSING) {
+                continue;
             }
-            long leases = fill(store, database);
-            if (addedRevisions > 0) {
-                compacted = store.revision() + addedRevisions;
-                store.raise(compacted);
-            }
-            store.finish(compacted, ClusterIdentity.RESTORED_INDEX);
-            return new Result(store.revision(), leases, left);
-        }
-    }
-
-    private static long fill(RestoredStore store, BoltReader database) throws IOException {
-        var leases = new long[1];
-        database.forEach(Buckets.LEASE, (id, record) -> {
-            store.add(LeaseRecord.decode(record, ClusterIdentity.RESTORED_INDEX));
-            leases[0]++;
-        });
-        database.forEach(Buckets.KEY, (key, value) -> {
+            var founders = machines.subList(0, Math.clamp(each.replicas(), 1, machines.size()));
+            var change = Changes.restore(each.name(), each.replicas(), each.quotaBytes(), each.rate(), founders)
+                    .setCopiesAuth(each.copiesAuth());
             try {
-                store.add(key, value);
-            } catch (MalformedEventException e) {
-                throw new DamagedFileException("bucket " + Buckets.KEY + ": " + e.getMessage());
+                catalog = catalog.after(
+                        CatalogChange.newBuilder().setRestore(change).build());
+            } catch (CatalogException invalid) {
+                throw new BackupException(
+                        source.resolve(BackupCatalog.FILE) + ", keyspace " + each.name() + ": " + invalid.getMessage(),
+                        invalid);
             }
-        });
-        return leases[0];
+            Collections.rotate(machines, -1);
+        }
+        return catalog;
     }
 
-    /** A log without entries, which begins after the one that the snapshot stands for. */
-    private void beginLog(ClusterIdentity identity) {
-        var disk = NioDisk.open(dataDir.resolve("raft"));
-        var owner = new Identity(identity.clusterId(), identity.memberId());
-        try (var storage = RaftStorage.open(disk, owner, StorageOptions.DEFAULTS)) {
-            var first = new LogPosition(ClusterIdentity.RESTORED_INDEX, TERM);
-            storage.write(List.of(
-                    new Effects.Write.TermAndVote(TERM, 0),
-                    new Effects.Write.Reset(new SnapshotMetadata(first, identity.firstConfiguration()))));
-            storage.sync();
+    private void writeReplicas(List<BackupCatalog.Entry> listed, Catalog catalog, ClusterIdentity identity)
+            throws IOException, BackupException {
+        if (!catalog.isUsed()) {
+            return;
         }
+        var withUsers = new StoreRestore(StoreRestore.AuthPolicy.KEPT, store.addedRevisions());
+        var host = new StoppedHost(
+                NioDisk.open(dataDir.resolve("keyspaces/raft")), identity.clusterId(), identity.memberId());
+        host.settleJournal();
+        try (var rocks = SharedRocks.open(dataDir.resolve("keyspaces/store"))) {
+            for (var each : listed) {
+                Keyspace keyspace = catalog.named(each.name());
+                Assignment here = keyspace == null ? null : keyspace.replicaOn(identity.memberId());
+                if (keyspace != null && here != null) {
+                    progress.accept(each.name() + ": restoring");
+                    try (var empty = rocks.store(here.server())) {
+                        fill(empty, each.fileIn(source), withUsers, Catalog.EMPTY);
+                    }
+                    host.create(
+                            new Replica(keyspace.group(), here.server()),
+                            StoreRestore.logStart(keyspace.firstConfiguration()));
+                }
+            }
+        }
+    }
+
+    private static StoreRestore.Result fill(OrderedStore empty, Path snapshot, StoreRestore how, Catalog catalog)
+            throws BackupException {
+        try (var file = SnapshotFile.open(snapshot)) {
+            try {
+                return how.fill(empty, file.database(), catalog);
+            } catch (IOException e) {
+                throw file.unusable(e);
+            }
+        }
+    }
+
+    private static List<String> notes(List<BackupCatalog.Entry> listed, Catalog catalog) {
+        var notes = new ArrayList<String>();
+        if (catalog.isUsed()) {
+            notes.add("restored further keyspaces: "
+                    + catalog.keyspaces().stream().map(Keyspace::name).collect(Collectors.joining(", ")));
+        }
+        for (var state : List.of(BackupCatalog.State.MISSING, BackupCatalog.State.STALE)) {
+            String names = listed.stream()
+                    .filter(each -> each.state() == state)
+                    .map(BackupCatalog.Entry::name)
+                    .collect(Collectors.joining(", "));
+            if (!names.isEmpty()) {
+                notes.add((state == BackupCatalog.State.MISSING
+                                ? "not restored, for lack of data: "
+                                : "WARNING: saved without a majority, so the latest writes may be missing in: ")
+                        + names);
+            }
+        }
+        return notes;
     }
 
     private void deleteIncomplete() throws BackupException {
@@ -231,26 +281,5 @@ record Restore(
                             + FileTrouble.reason(e),
                     e);
         }
-    }
-
-    /** Reads a bucket with few entries. */
-    private static Map<String, byte[]> read(BoltReader database, String bucket) throws IOException {
-        var entries = new HashMap<String, byte[]>();
-        database.forEach(bucket, (key, value) -> entries.put(new String(key, StandardCharsets.UTF_8), value));
-        return entries;
-    }
-
-    /** A revision in the bucket {@code meta}, 0 if it is missing. */
-    private static long revision(Map<String, byte[]> meta, String name) throws DamagedFileException {
-        byte[] revision = meta.get(name);
-        if (revision == null) {
-            return 0;
-        }
-        long main =
-                revision.length == REVISION_BYTES ? ByteBuffer.wrap(revision).getLong() : -1;
-        if (main < 0 || main > Revision.MAX_MAIN) {
-            throw new DamagedFileException(name + " in bucket " + Buckets.META + " is not a revision");
-        }
-        return main;
     }
 }

@@ -1,4 +1,4 @@
-package io.raftkv.server.backup.command;
+package io.raftkv.server.backup.restore;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.raft.storage.FileTrouble;
@@ -15,7 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** A file that {@code snapshot save} has written: a database and its SHA-256 digest. A copied database has no digest. */
-final class SnapshotFile implements AutoCloseable {
+public final class SnapshotFile implements AutoCloseable {
     private static final int DIGEST_BYTES = 32;
 
     /** A database consists of pages, and each of them is a multiple of this size. */
@@ -39,7 +39,7 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     /** Opens a file without reading it. */
-    static SnapshotFile open(Path path) throws BackupException {
+    public static SnapshotFile open(Path path) throws BackupException {
         try {
             if (Files.isDirectory(path)) {
                 throw new BackupException(path + " is a directory, not a snapshot");
@@ -51,7 +51,7 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     /** A failure to read this file, or damage that was found in it. */
-    BackupException unusable(IOException e) {
+    public BackupException unusable(IOException e) {
         return e instanceof DamagedFileException || e instanceof InvalidProtocolBufferException
                 ? new BackupException(path + " is damaged or not a snapshot: " + e.getMessage(), e)
                 : unreadable(path, e);
@@ -67,7 +67,7 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     /** The size of the database, without the digest. */
-    long databaseBytes() {
+    public long databaseBytes() {
         return databaseBytes;
     }
 
@@ -77,7 +77,7 @@ final class SnapshotFile implements AutoCloseable {
      * @param isChecked whether a difference is an error
      * @return the digest, in hexadecimal
      */
-    String digest(boolean isChecked) throws BackupException {
+    public String digest(boolean isChecked) throws BackupException {
         try {
             var digest = MessageDigest.getInstance("SHA-256");
             var buffer = ByteBuffer.allocate(BUFFER_BYTES);
@@ -112,8 +112,13 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     /** Opens the database. */
-    BoltReader database() throws IOException {
-        return new BoltReader(file, databaseBytes, MAX_VALUE_BYTES);
+    public BoltReader database() throws IOException {
+        return database(MAX_VALUE_BYTES);
+    }
+
+    /** The same for a reader that must not use much memory. A larger value counts as damage. */
+    BoltReader database(int maxValueBytes) throws IOException {
+        return new BoltReader(file, databaseBytes, maxValueBytes);
     }
 
     @Override

@@ -17,10 +17,7 @@ final class FullMerge {
     private static final Logger LOG = LoggerFactory.getLogger(FullMerge.class);
 
     /** The space that always stays free for the log. */
-    private static final long LEFT_FREE_BYTES = 8L << 20;
-
-    /** About the most data of other stores in the same files: the newest files, and those at both ends. */
-    private static final long NEIGHBORS_BYTES = 256L << 20;
+    static final long LEFT_FREE_BYTES = 8L << 20;
 
     private static final long MIB = 1 << 20;
 
@@ -37,33 +34,67 @@ final class FullMerge {
         checkNotStopped();
         region.flush();
         var database = region.database();
-        long free = SpaceLimit.freeBytes(database.directory());
-        long own = region.fileBytes();
-        long besides = LEFT_FREE_BYTES + Math.clamp(database.fileBytes() - own, 0, NEIGHBORS_BYTES);
-        long needed = besides + own;
-        if (needed > free) {
+        // The limit is lifted for the whole database, and a merge of the neighbors might not fit.
+        boolean isTight = region.hasNeighbors()
+                && database.fileBytes() + LEFT_FREE_BYTES > SpaceLimit.freeBytes(database.directory());
+        try {
+            if (!isTight) {
+                return merge(region);
+            }
+            database.holdMerges();
+            try {
+                return separateRegions(database) && merge(region);
+            } finally {
+                database.resumeMerges();
+            }
+        } catch (RocksDBException e) {
+            checkNotStopped();
+            throw database.failed("merge", e);
+        }
+    }
+
+    private boolean merge(Region region) throws RocksDBException {
+        var database = region.database();
+        long besides = region.sharedFileBytes();
+        long needed = besides + region.fileBytes();
+        if (needed + LEFT_FREE_BYTES > SpaceLimit.freeBytes(database.directory())) {
             needed = besides + dataBytes(region);
         }
-        if (needed > free) {
-            LOG.warn(
-                    "cannot merge the store's files: the disk has {} MiB left, and the merged files need {} MiB; free"
-                            + " some space directory={}",
-                    free / MIB,
-                    (needed + MIB - 1) / MIB,
-                    database.directory());
+        if (!hasRoom(database, needed)) {
             return false;
         }
         database.limit().lift();
         try {
             region.merge(begin());
             return true;
-        } catch (RocksDBException e) {
-            checkNotStopped();
-            throw database.failed("merge", e);
         } finally {
             end();
             database.limit().restore(database.directory());
         }
+    }
+
+    /** Logs it if the disk has no room for merged files of this size. */
+    static boolean hasRoom(RocksDatabase database, long bytes) {
+        long free = SpaceLimit.freeBytes(database.directory());
+        if (bytes + LEFT_FREE_BYTES > free) {
+            LOG.warn(
+                    "cannot merge the store's files: the disk has {} MiB left, and the merged files need {} MiB; free"
+                            + " some space directory={}",
+                    free / MIB,
+                    (bytes + LEFT_FREE_BYTES + MIB - 1) / MIB,
+                    database.directory());
+            return false;
+        }
+        return true;
+    }
+
+    private boolean separateRegions(RocksDatabase database) throws RocksDBException {
+        for (ColumnFamilyHandle family : database.families()) {
+            if (!new Separation(database, family, this::checkNotStopped).run()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

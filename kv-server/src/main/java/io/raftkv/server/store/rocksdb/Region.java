@@ -15,6 +15,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
+import org.rocksdb.SstFileMetaData;
 
 /**
  * The keys of a {@link RocksDatabase} that make up one state of a store: all of them, or those that begin with a number
@@ -55,8 +56,16 @@ final class Region {
      * @param backlog is told about each commit
      */
     static Region numbered(RocksDatabase database, long number, @Nullable Backlog backlog) {
-        var bounds = new Bounds(number, new Slice(BigEndian.of(number)), new Slice(BigEndian.of(number + 1)));
-        return new Region(database, bounds, backlog);
+        return new Region(database, bounds(number, number + 1), backlog);
+    }
+
+    /** The keys of all regions from one number up to another, exclusive. Only for measuring and merging. */
+    static Region between(RocksDatabase database, long from, long to) {
+        return new Region(database, bounds(from, to), null);
+    }
+
+    private static Bounds bounds(long from, long to) {
+        return new Bounds(from, new Slice(BigEndian.of(from)), new Slice(BigEndian.of(to)));
     }
 
     /** Registers a user until the matching {@link #exit}. Returns false if the region is closed. */
@@ -146,6 +155,27 @@ final class Region {
             bytes += database.db().getApproximateSizes(family, range, SizeApproximationFlag.INCLUDE_FILES)[0];
         }
         return bytes;
+    }
+
+    /** Whether other regions are in the same database. */
+    boolean hasNeighbors() {
+        return bounds != null;
+    }
+
+    /** The size of the files that may have keys of both this region and others. */
+    long sharedFileBytes() {
+        if (bounds == null) {
+            return 0;
+        }
+        byte[] lower = bounds.lower().data();
+        byte[] upper = bounds.upper().data();
+        return database.db().getLiveFilesMetaData().stream()
+                .filter(file -> Arrays.compareUnsigned(file.smallestKey(), upper) < 0
+                        && Arrays.compareUnsigned(file.largestKey(), lower) > 0)
+                .filter(file -> Arrays.compareUnsigned(file.smallestKey(), lower) < 0
+                        || Arrays.compareUnsigned(file.largestKey(), upper) > 0)
+                .mapToLong(SstFileMetaData::size)
+                .sum();
     }
 
     /** Merges the files that contain keys of this region. */

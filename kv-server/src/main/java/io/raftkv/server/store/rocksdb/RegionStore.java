@@ -5,6 +5,7 @@ import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.Transaction;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -61,6 +62,12 @@ abstract class RegionStore implements OrderedStore {
     @Override
     public @Nullable FileChannel temporaryFile(long bytes) {
         return directory.temporaryFile(bytes);
+    }
+
+    @Override
+    public @Nullable OrderedStore temporaryStore(long bytes) {
+        Path path = directory.temporaryPath(bytes);
+        return path == null ? null : RocksStore.openTemporary(path);
     }
 
     @Override

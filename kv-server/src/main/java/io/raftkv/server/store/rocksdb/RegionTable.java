@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
@@ -31,6 +33,7 @@ final class RegionTable {
     private final Region records;
     private final RocksDatabase database;
     private final GroupFlush flushes;
+    private final Purge purge;
 
     /**
      * A region and its origin.
@@ -43,6 +46,25 @@ final class RegionTable {
         this.records = records;
         this.database = records.database();
         this.flushes = flushes;
+        this.purge = new Purge(database, this::numbersInUse);
+    }
+
+    private synchronized SortedSet<Long> numbersInUse() {
+        try (var view = records.view()) {
+            var numbers = new TreeSet<>(view.records(REGIONS, (key, mark) -> BigEndian.getLong(key, 1)));
+            numbers.add(nextNumber());
+            return numbers;
+        }
+    }
+
+    private long nextNumber() {
+        byte[] last = records.get(Space.META, LAST_NUMBER, database.readOptions());
+        return last == null ? 1 : BigEndian.getLong(last, 0) + 1;
+    }
+
+    /** Ends the work in the background. Must be called before the database is released. */
+    void stop() {
+        purge.stop();
     }
 
     /** Opens the region of each store, by id, and erases all other regions. */
@@ -57,6 +79,7 @@ final class RegionTable {
                 leftovers.remove(number);
             }
             leftovers.forEach(this::erase);
+            purge.request();
             return entries;
         } catch (RuntimeException e) {
             entries.values().forEach(entry -> entry.region().release());
@@ -66,8 +89,7 @@ final class RegionTable {
 
     /** An empty region that belongs to no store yet. Its number is new, so no deleted data counts towards its size. */
     synchronized Entry create(long snapshotId) {
-        byte[] last = records.get(Space.META, LAST_NUMBER, database.readOptions());
-        long number = last == null ? 1 : BigEndian.getLong(last, 0) + 1;
+        long number = nextNumber();
         write(transaction -> {
             transaction.put(Space.META, LAST_NUMBER, BigEndian.of(number));
             transaction.put(Space.META, BigEndian.append(REGIONS, number), BigEndian.of(0));
@@ -80,6 +102,14 @@ final class RegionTable {
         byte[] value = BigEndian.of(entry.number(), entry.snapshotId());
         write(transaction -> transaction.put(Space.META, BigEndian.append(STORES, id), value));
         entry.backlog().afterWrite();
+    }
+
+    /** Gives a store another id. Returns the number of the flush that makes this durable. */
+    long rename(long from, long to, Entry entry) {
+        return write(transaction -> {
+            transaction.delete(Space.META, BigEndian.append(STORES, from));
+            transaction.put(Space.META, BigEndian.append(STORES, to), BigEndian.of(entry.number(), entry.snapshotId()));
+        });
     }
 
     /** Removes a store, but not its region. Returns the number of the flush that makes this durable. */
@@ -97,7 +127,7 @@ final class RegionTable {
         return new Entry(number, snapshotId, Region.numbered(database, number, backlog), backlog);
     }
 
-    /** Deletes the files that contain only this region at once, and leaves the rest to later merges. */
+    /** Deletes the files that contain only this region at once, and the rest in the background. */
     private void erase(long number) {
         byte[] begin = BigEndian.of(number);
         byte[] end = BigEndian.of(number + 1);
@@ -107,6 +137,7 @@ final class RegionTable {
                 database.db().deleteRange(family, database.writeOptions(), begin, end);
             }
             write(transaction -> transaction.delete(Space.META, BigEndian.append(REGIONS, number)));
+            purge.request();
         } catch (RocksDBException | StorageException e) {
             LOG.warn("could not delete unused data, the next start will directory={}", database.directory(), e);
         }

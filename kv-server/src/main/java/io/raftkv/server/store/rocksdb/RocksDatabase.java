@@ -11,12 +11,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -44,6 +46,8 @@ final class RocksDatabase {
 
     /** Whether merges may have to wait for disk space, according to the last check. */
     private boolean roomIsScarce;
+
+    private final ReentrantLock merges = new ReentrantLock();
 
     private RocksDatabase(Path directory, RocksTuning tuning, RocksDB db, Map<Space, ColumnFamilyHandle> families) {
         this.directory = directory;
@@ -179,6 +183,35 @@ final class RocksDatabase {
             }
         } catch (RocksDBException e) {
             throw failed("set up", e);
+        }
+    }
+
+    /** Keeps RocksDB and other callers of this method from beginning merges, until {@link #resumeMerges}. */
+    void holdMerges() throws RocksDBException {
+        merges.lock();
+        try {
+            setAutomaticMerges(false);
+        } catch (RocksDBException | RuntimeException e) {
+            merges.unlock();
+            throw e;
+        }
+    }
+
+    void resumeMerges() throws RocksDBException {
+        try {
+            setAutomaticMerges(true);
+        } finally {
+            merges.unlock();
+        }
+    }
+
+    private void setAutomaticMerges(boolean areOn) throws RocksDBException {
+        for (ColumnFamilyHandle family : families.values()) {
+            db.setOptions(
+                    family,
+                    MutableColumnFamilyOptions.builder()
+                            .setDisableAutoCompactions(!areOn)
+                            .build());
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.function.ToLongFunction;
  */
 public final class RocksStore extends RegionStore {
     private final SnapshotInbox inbox;
+    private Runnable afterClosing = () -> {};
 
     private RocksStore(StoreDirectory directory, SnapshotInbox inbox, RocksDatabase database) {
         super(directory, new LiveRegion(Region.whole(database), "the store in " + directory.describe()));
@@ -58,6 +59,13 @@ public final class RocksStore extends RegionStore {
             live.release(directory::close);
             throw e;
         }
+    }
+
+    /** Opens a store whose directory is deleted when it is closed. */
+    static RocksStore openTemporary(Path path) {
+        var store = open(path);
+        store.afterClosing = () -> StoreDirectory.deleteUnused(path);
+        return store;
     }
 
     /** Flushes, unless the disk is so full that the small files might not be merged. */
@@ -136,7 +144,10 @@ public final class RocksStore extends RegionStore {
             flush();
         } finally {
             live.close();
-            release(live.peek(), directory::close);
+            release(live.peek(), () -> {
+                directory.close();
+                afterClosing.run();
+            });
         }
     }
 

@@ -10,6 +10,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.WriteBufferManager;
 
 /**
@@ -38,7 +39,7 @@ final class RocksTuning implements AutoCloseable {
     /** RocksDB's default, 1 MiB for each column family, would make a small store appear much larger than it is. */
     private static final long WRITE_BUFFER_STEP_BYTES = 64L << 10;
 
-    /** Smaller than RocksDB's 64 MiB, because merging one store rewrites its neighbors' data in the same files. */
+    /** Smaller than RocksDB's 64 MiB, so that a merge needs less free space. */
     private static final long SHARED_FILE_BYTES = 16L << 20;
 
     static final int BLOCK_BYTES = 8 << 10;
@@ -94,6 +95,10 @@ final class RocksTuning implements AutoCloseable {
         var tuning = new RocksTuning();
         tuning.dbOptions.setAllowConcurrentMemtableWrite(false).setEnableWriteThreadAdaptiveYield(false);
         tuning.familyOptions.setTargetFileSizeBase(SHARED_FILE_BYTES);
+        // A merged file has only one region, so the space of a store can be freed without room for its neighbors.
+        try (var byRegion = new SstPartitionerFixedPrefixFactory(Long.BYTES)) {
+            tuning.familyOptions.setSstPartitionerFactory(byRegion);
+        }
         return tuning;
     }
 

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One RocksDB with many {@link OrderedStore stores}, which share its memory, threads, files and flushes. The package
@@ -138,7 +139,7 @@ public final class SharedRocks implements AutoCloseable {
 
     /**
      * Deletes a store durably, if it exists. Its open views stay readable. Disk space in files that also contain other
-     * stores is freed when RocksDB next merges them.
+     * stores is freed in the background.
      *
      * @throws IllegalStateException if the store is open
      */
@@ -162,6 +163,41 @@ public final class SharedRocks implements AutoCloseable {
                 StoreDirectory.deleteUnused(directory.resolve(inbox(id)));
             }
         });
+    }
+
+    /**
+     * Gives a closed store another id, atomically and durably. A store that has this id is deleted first.
+     *
+     * @return false if there is no such store
+     */
+    public boolean rename(long from, long to) {
+        if (!ids().contains(from)) {
+            return false;
+        }
+        delete(to);
+        records.run(entered -> {
+            long flush;
+            synchronized (this) {
+                checkClosed(from);
+                var entry = Objects.requireNonNull(regions.get(from));
+                flush = table.rename(from, to, entry);
+                stores.remove(from);
+                regions.remove(from);
+                regions.put(to, entry);
+            }
+            flushes.await(flush);
+        });
+        return true;
+    }
+
+    /** The name for a file that the next start deletes; null if the disk has no room for so many bytes. */
+    public @Nullable Path temporaryPath(long bytes) {
+        return directory.temporaryPath(bytes);
+    }
+
+    /** Whether a flush or a merge has failed. No store can be written then. */
+    public boolean hasFailed() {
+        return records.call(entered -> database.sum("rocksdb.background-errors") > 0);
     }
 
     /** The ids of all stores, open or not, as a copy. */
@@ -206,6 +242,7 @@ public final class SharedRocks implements AutoCloseable {
     }
 
     private void release() {
+        table.stop();
         records.close();
         regions.values().forEach(entry -> entry.region().release());
         records.peek().release();

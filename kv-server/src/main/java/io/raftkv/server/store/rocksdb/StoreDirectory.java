@@ -164,12 +164,13 @@ final class StoreDirectory implements AutoCloseable {
      */
     @Nullable
     FileChannel temporaryFile(long bytes) {
-        if (SpaceLimit.freeBytes(root) < SpaceLimit.LEFT_FREE_BYTES + bytes) {
+        Path path = temporaryPath(bytes);
+        if (path == null) {
             return null;
         }
         try {
             return FileChannel.open(
-                    root.resolve(TEMPORARY_PREFIX + UUID.randomUUID()),
+                    path,
                     StandardOpenOption.CREATE_NEW,
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,
@@ -177,6 +178,14 @@ final class StoreDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw failed(root, "create a temporary file", e);
         }
+    }
+
+    /** A name that the next start deletes; null in the same case as for {@link #temporaryFile}. */
+    @Nullable
+    Path temporaryPath(long bytes) {
+        return SpaceLimit.freeBytes(root) - bytes < SpaceLimit.LEFT_FREE_BYTES
+                ? null
+                : root.resolve(TEMPORARY_PREFIX + UUID.randomUUID());
     }
 
     /** Called when the state was opened successfully. From now on it must exist. Deletes leftovers of earlier runs. */

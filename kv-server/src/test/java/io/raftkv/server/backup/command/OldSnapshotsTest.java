@@ -2,6 +2,7 @@ package io.raftkv.server.backup.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.server.backup.restore.BackupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

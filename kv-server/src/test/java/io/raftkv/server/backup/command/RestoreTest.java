@@ -9,10 +9,12 @@ import io.raftkv.client.proto.authpb.Role;
 import io.raftkv.client.proto.authpb.User;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.server.backup.TestSnapshots;
+import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.bbolt.BoltFile;
 import io.raftkv.server.bbolt.BoltReader;
 import io.raftkv.server.bbolt.DamagedFileException;
 import io.raftkv.server.bbolt.Entries;
+import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.rights.Caller;
@@ -230,8 +232,8 @@ class RestoreTest {
             }
             try (var file = FileChannel.open(with("damaged", damaged))) {
                 var store = new MemoryStore();
-                Restore.fill(
-                        store, new BoltReader(file, damaged.length, 1 << 20), Restore.AuthPolicy.KEPT, 1, List.of());
+                new StoreRestore(StoreRestore.AuthPolicy.KEPT, 1)
+                        .fill(store, new BoltReader(file, damaged.length, 1 << 20), Catalog.EMPTY);
                 assertThat(new MvccStore(store).state().revision()).isGreaterThan(1);
             } catch (DamagedFileException expected) {
                 refused++;

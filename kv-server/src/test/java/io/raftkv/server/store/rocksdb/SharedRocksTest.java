@@ -2,6 +2,7 @@ package io.raftkv.server.store.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -351,6 +353,38 @@ class SharedRocksTest {
             }
             assertThat(forward).isEqualTo(space == Space.KEYS ? expected : List.of());
             assertThat(backward.reversed()).isEqualTo(forward);
+        }
+    }
+
+    @Test
+    void spaceOfADeletedStoreReturnsFromFilesThatItSharesWithOthers(@TempDir Path own) {
+        try (var shared = SharedRocks.open(own)) {
+            try (var deleted = shared.store(1);
+                    var kept = shared.store(2)) {
+                put(deleted, numbers(100), 100_000);
+                put(kept, numbers(10), 100_000);
+                kept.flush();
+            }
+
+            shared.delete(1);
+
+            await().atMost(Duration.ofMinutes(2)).until(() -> shared.database().fileBytes() < 2_000_000);
+            assertKeys(shared.store(2), numbers(10));
+        }
+    }
+
+    @Test
+    void renamedStoreHasOnlyItsNewIdAfterARestart(@TempDir Path own) {
+        try (var shared = SharedRocks.open(own)) {
+            try (var prepared = shared.store(-1)) {
+                put(prepared, numbers(10), 10);
+            }
+            assertThat(shared.rename(-1, 5)).isTrue();
+            assertThat(shared.rename(-1, 5)).isFalse();
+        }
+        try (var shared = SharedRocks.open(own)) {
+            assertThat(shared.ids()).containsExactly(5L);
+            assertKeys(shared.store(5), numbers(10));
         }
     }
 }

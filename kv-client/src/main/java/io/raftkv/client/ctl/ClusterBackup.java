@@ -1,0 +1,171 @@
+package io.raftkv.client.ctl;
+
+import io.raftkv.client.Backups;
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.KeyspaceOverview;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvException;
+import io.raftkv.client.UnavailableException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Saves all keyspaces of a cluster into a directory; see {@link BackupCatalog}. Each is saved as of its own moment. */
+final class ClusterBackup {
+    private final Kvctl kvctl;
+    private final KvClient client;
+    private final PrintWriter errors;
+
+    /** The endpoint that has worked last comes first. */
+    private final List<Endpoint> endpoints;
+
+    ClusterBackup(Kvctl kvctl, KvClient client, PrintWriter errors) {
+        this.kvctl = kvctl;
+        this.client = client;
+        this.errors = errors;
+        this.endpoints = new ArrayList<>(client.endpoints());
+    }
+
+    /**
+     * Saves as much as possible, and replaces an earlier backup with this name only if that is everything.
+     *
+     * @return whether all keyspaces were saved, and were current
+     */
+    boolean saveAs(Path target) throws IOException {
+        if (Files.exists(target) && !isBackup(target)) {
+            throw new FileSystemException(target.toString(), null, "it exists, and is not a backup with all keyspaces");
+        }
+        Path part = sibling(target, ".part");
+        delete(part);
+        Files.createDirectory(part, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        try {
+            boolean isComplete = saveIn(part);
+            Path saved = isComplete ? target : sibling(target, ".incomplete");
+            Path former = sibling(target, ".former");
+            delete(former);
+            if (Files.exists(saved)) {
+                Files.move(saved, former, StandardCopyOption.ATOMIC_MOVE);
+            }
+            Files.move(part, saved, StandardCopyOption.ATOMIC_MOVE);
+            delete(former);
+            if (isComplete) {
+                kvctl.println("Backup saved at " + saved);
+            } else {
+                errors.println("kvctl snapshot save: the backup is stale or incomplete, and is kept as " + saved
+                        + "; see kvctl diagnose");
+            }
+            return isComplete;
+        } finally {
+            delete(part);
+        }
+    }
+
+    private boolean saveIn(Path directory) throws IOException {
+        boolean isListCurrent = true;
+        KeyspaceOverview all;
+        try {
+            all = client.keyspaces().overview("");
+        } catch (UnavailableException noMajority) {
+            all = client.keyspaces().localOverview("");
+            isListCurrent = false;
+            errors.println("WARNING: no majority has confirmed the list of keyspaces");
+        }
+        var entries = new ArrayList<BackupCatalog.Entry>();
+        entries.add(save(new BackupCatalog.Entry(BackupCatalog.FIRST, 0, 0, 0), directory));
+        for (var each : all.list().keyspaces()) {
+            int rate = all.rates().getOrDefault(each.name(), 0);
+            entries.add(save(
+                    new BackupCatalog.Entry(each.name(), each.wantedReplicas(), each.quotaBytes(), rate), directory));
+        }
+        new BackupCatalog(entries).writeTo(directory);
+        return isListCurrent && entries.stream().allMatch(each -> each.state() == BackupCatalog.State.CURRENT);
+    }
+
+    private BackupCatalog.Entry save(BackupCatalog.Entry keyspace, Path directory) throws IOException {
+        Path file = keyspace.fileIn(directory);
+        String reason = download(keyspace.name(), Backups.Source.CURRENT, endpoints, file);
+        if (reason.isEmpty()) {
+            errors.println(keyspace.name() + ": saved " + HumanBytes.of(Files.size(file)));
+            return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
+        }
+        // Without a leader, only the machine of a replica answers.
+        var everywhere = new ArrayList<>(
+                Stream.concat(endpoints.stream(), memberEndpoints()).distinct().toList());
+        if (download(keyspace.name(), Backups.Source.CURRENT, everywhere, file).isEmpty()) {
+            return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
+        }
+        boolean isSaved =
+                download(keyspace.name(), Backups.Source.ANY, everywhere, file).isEmpty();
+        errors.println("WARNING: " + keyspace.name()
+                + (isSaved ? " is stale, and may lack acknowledged writes: " : " was not saved: ")
+                + Escapes.of(reason));
+        return isSaved ? keyspace.savedIn(directory, BackupCatalog.State.STALE) : keyspace;
+    }
+
+    private Stream<Endpoint> memberEndpoints() {
+        for (Endpoint endpoint : endpoints) {
+            try {
+                return client.memberList(endpoint).members().stream().flatMap(member -> member.endpoint().stream());
+            } catch (KvException silent) {
+                // The next one may answer.
+            }
+        }
+        return Stream.empty();
+    }
+
+    /** Returns why the first of these endpoints failed, or nothing if one has sent the snapshot. */
+    private String download(String keyspace, Backups.Source source, List<Endpoint> candidates, Path file)
+            throws IOException {
+        String reason = "";
+        for (Endpoint endpoint : List.copyOf(candidates)) {
+            try (var other =
+                    client.endpoints().contains(endpoint) ? null : kvctl.connectToFirstKeyspace(List.of(endpoint))) {
+                var backups = (other == null ? client : other).backups();
+                SnapshotCommand.write(file, output -> backups.snapshot(endpoint, keyspace, source, output));
+                Collections.swap(candidates, 0, candidates.indexOf(endpoint));
+                return "";
+            } catch (KvException failed) {
+                Files.deleteIfExists(file);
+                reason = reason.isEmpty() ? failed.getMessage() : reason;
+            }
+        }
+        return reason;
+    }
+
+    private static boolean isBackup(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (var files = Files.list(directory)) {
+            return files.allMatch(ClusterBackup::isOfBackup) && Files.exists(directory.resolve(BackupCatalog.FILE));
+        }
+    }
+
+    private static boolean isOfBackup(Path file) {
+        return file.toString().endsWith(".db") || file.endsWith(BackupCatalog.FILE);
+    }
+
+    private static Path sibling(Path target, String suffix) {
+        return target.resolveSibling(target.getFileName() + suffix);
+    }
+
+    /** Fails if the directory has other files than those of a backup. */
+    private static void delete(Path backup) throws IOException {
+        if (Files.isDirectory(backup)) {
+            try (var files = Files.list(backup)) {
+                for (Path file : files.filter(ClusterBackup::isOfBackup).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+        Files.deleteIfExists(backup);
+    }
+}

@@ -1,0 +1,157 @@
+package io.raftkv.client.ctl;
+
+import io.raftkv.client.Backups;
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.KeyspaceList;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kvctl keyspace recover}. */
+@Command(
+        name = "recover",
+        description = "Replaces a keyspace that has lost its majority for good by one with all that the best surviving"
+                + " replica has in its log. Writes that only the lost replicas had are gone then.")
+final class KeyspaceRecoverCommand implements Callable<Integer> {
+    /** A replica that runs, with the term of its last entry. */
+    private record Survivor(String machine, Endpoint endpoint, Backups.Log log) {}
+
+    private final Kvctl kvctl;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "NAME", description = KeyspaceCommand.NAME)
+    private String name = "";
+
+    @Option(names = "--confirm", paramLabel = "NAME", description = "The name once more.")
+    private @Nullable String confirmed;
+
+    @Mixin
+    private RestoreFlags flags = new RestoreFlags();
+
+    KeyspaceRecoverCommand(Kvctl kvctl) {
+        this.kvctl = kvctl;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (!flags.isDryRun() && !name.equals(confirmed)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "this gives up the other replicas of " + name
+                            + ", which may have later writes; if they are lost for good, add --confirm " + name);
+        }
+        var target = new Backups.Target(
+                name, Backups.Existing.REPLACE_IF_WITHOUT_MAJORITY, null, null, null, flags.addedRevisions());
+        try (var client = kvctl.connectToFirstKeyspace()) {
+            var status = client.keyspaces().status(name);
+            client.backups().dryRun(target);
+            Survivor best = best(survivors(client, status));
+            new KeyspaceOutput(kvctl, Style.SIMPLE)
+                    .steps(List.of(name + ": take the log on " + best.machine() + ", up to entry "
+                            + best.log().lastIndex() + "; "
+                            + (best.log().lastIndex() - best.log().appliedIndex())
+                            + " entries were not known to be committed"));
+            Path file = Files.createTempFile("kvctl-recover-", ".db");
+            try {
+                if (!flags.isDryRun()) {
+                    try (var direct = connect(best.endpoint());
+                            var output = Files.newOutputStream(file)) {
+                        direct.backups().snapshot(best.endpoint(), name, Backups.Source.ANY, output);
+                    }
+                }
+                flags.restore(kvctl, client, target, file, spec.commandLine().getErr());
+            } finally {
+                Files.delete(file);
+            }
+            return 0;
+        } catch (IOException e) {
+            throw new LostException("cannot keep a snapshot in " + System.getProperty("java.io.tmpdir") + ": "
+                    + SnapshotCommand.reason(e));
+        }
+    }
+
+    /** Fails if a replica that should run cannot be asked, because it may have the best log. */
+    private List<Survivor> survivors(KvClient client, KeyspaceList status) {
+        var members = client.memberList().members();
+        var survivors = new ArrayList<Survivor>();
+        for (var replica : status.keyspaces().getFirst().replicas()) {
+            boolean isUp = status.machines().stream()
+                    .anyMatch(each ->
+                            each.id() == replica.machineId() && each.health().equals("up"));
+            if (isUp && !Set.of("lost", "planned").contains(replica.state())) {
+                var own = members.stream()
+                        .filter(each -> each.id() == replica.machineId())
+                        .flatMap(each -> each.endpoint().stream());
+                survivors.add(find(
+                        replica,
+                        Stream.concat(own, kvctl.endpoints().stream())
+                                .distinct()
+                                .toList()));
+            }
+        }
+        return survivors;
+    }
+
+    private Survivor find(KeyspaceList.Replica replica, List<Endpoint> endpoints) {
+        String reason = "";
+        for (Endpoint endpoint : endpoints) {
+            try {
+                var log = log(endpoint, 0);
+                if (log.replica() == replica.id()) {
+                    return new Survivor(replica.machine(), endpoint, log);
+                }
+            } catch (KvException e) {
+                reason = reason.isEmpty() ? " (" + e.getMessage() + ")" : reason;
+            }
+        }
+        throw new LostException(
+                "cannot reach the replica on " + replica.machine() + reason + "; add its machine to --endpoints");
+    }
+
+    /** The most up-to-date log, of those that have every entry which a survivor knows to be committed. */
+    private Survivor best(List<Survivor> survivors) {
+        Survivor furthest = survivors.stream()
+                .filter(each -> each.log().lastIndex() > 0)
+                .max(Comparator.comparingLong(each -> each.log().appliedIndex()))
+                .orElseThrow(() -> new LostException(
+                        "no running replica of " + name + " has data. Restore it with 'kvctl keyspace restore';"
+                                + " 'kvutl recover --save' reads the disk of a machine that cannot start"));
+        long committed = furthest.log().appliedIndex();
+        long term = committed == 0 ? 0 : log(furthest.endpoint(), committed).term();
+        return survivors.stream()
+                .filter(each -> each.log().appliedIndex() == committed
+                        || (each.log().lastIndex() >= committed
+                                && (term == 0 || log(each.endpoint(), committed).term() == term)))
+                .max(Comparator.<Survivor>comparingLong(each -> each.log().term())
+                        .thenComparingLong(each -> each.log().lastIndex()))
+                .orElse(furthest);
+    }
+
+    private Backups.Log log(Endpoint endpoint, long index) {
+        try (var direct = connect(endpoint)) {
+            return direct.backups().log(endpoint, name, index);
+        }
+    }
+
+    private KvClient connect(Endpoint endpoint) {
+        return kvctl.connectToFirstKeyspace(List.of(endpoint));
+    }
+}

@@ -1,0 +1,60 @@
+package io.raftkv.server.api;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.client.proto.etcdserverpb.SnapshotResponse;
+import io.raftkv.client.proto.raftkv.BackupGrpc;
+import io.raftkv.client.proto.raftkv.BackupRequest;
+import io.raftkv.client.proto.raftkv.LogRequest;
+import io.raftkv.client.proto.raftkv.LogResponse;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.auth.AuthCopy;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The service {@code raftkv.Backup} of one replica. Its callers must be checked against the users of the first keyspace. */
+public final class BackupService extends BackupGrpc.BackupImplBase {
+    private static final long PATIENCE_SECONDS = 30;
+
+    private final RaftNode<?> node;
+    private final MaintenanceService maintenance;
+    private final AuthCopy firstUsers;
+
+    /**
+     * Serves a replica.
+     *
+     * @param firstUsers a snapshot without them would be open to everyone when it is restored
+     */
+    public BackupService(RaftNode<?> node, MaintenanceService maintenance, AuthCopy firstUsers) {
+        this.node = node;
+        this.maintenance = maintenance;
+        this.firstUsers = firstUsers;
+    }
+
+    @Override
+    public void snapshot(BackupRequest request, StreamObserver<SnapshotResponse> observer) {
+        if (node.status().lastLogIndex() == 0
+                || (firstUsers.isMissing() && node.status().leader() != 0)) {
+            observer.onError(Status.UNAVAILABLE
+                    .withDescription("this replica has not received its data or users yet; try again")
+                    .asRuntimeException());
+        } else {
+            maintenance.snapshot(request.getAllowStale(), observer);
+        }
+    }
+
+    @Override
+    public void log(LogRequest request, StreamObserver<LogResponse> observer) {
+        var status = node.status();
+        long index = request.getIndex() == 0 ? status.lastLogIndex() : request.getIndex();
+        Answers.send(
+                node.readLog(Math.max(1, index), 0).completeOnTimeout(List.of(), PATIENCE_SECONDS, TimeUnit.SECONDS),
+                entries -> LogResponse.newBuilder()
+                        .setReplica(status.self())
+                        .setLastIndex(status.lastLogIndex())
+                        .setAppliedIndex(status.appliedIndex())
+                        .setTerm(entries.isEmpty() ? 0 : entries.getFirst().term())
+                        .build(),
+                observer);
+    }
+}

@@ -1,0 +1,103 @@
+package io.raftkv.server.backup.command;
+
+import io.raftkv.server.backup.restore.Restore;
+import io.raftkv.server.backup.restore.StoreRestore;
+import io.raftkv.server.config.InitialMember;
+import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.config.Url;
+import io.raftkv.server.mvcc.Revision;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The flags that describe the member whose data directory {@code snapshot restore} or {@code recover} writes. */
+final class NewMemberFlags {
+    private static final String DEFAULT_PEER_URL = "http://localhost:2380";
+
+    @Option(
+            names = "--name",
+            defaultValue = "default",
+            description = "The name of this member. Default: ${DEFAULT-VALUE}")
+    private String name = "";
+
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "The directory to write. Default: <name>.data")
+    private @Nullable Path dataDir;
+
+    @Option(
+            names = "--initial-advertise-peer-urls",
+            paramLabel = "URL",
+            defaultValue = DEFAULT_PEER_URL,
+            description = "URL at which other members can reach this one. Default: ${DEFAULT-VALUE}")
+    private String peerUrl = "";
+
+    @Option(
+            names = "--initial-cluster",
+            paramLabel = "NAME=URL,...",
+            description = "All members of the new cluster with their peer URLs. Default: only this one")
+    private @Nullable String initialCluster;
+
+    @Option(
+            names = "--initial-cluster-token",
+            paramLabel = "TOKEN",
+            defaultValue = "etcd-cluster",
+            description = "Distinguishes clusters with the same members. Default: ${DEFAULT-VALUE}")
+    private String token = "";
+
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "Raise the revision by this number, so that clients which have seen later"
+                    + " revisions than the snapshot has do not mistake new data for old. Needs"
+                    + " --mark-compacted.")
+    private long addedRevisions;
+
+    @Option(
+            names = "--mark-compacted",
+            description = "Compact up to the raised revision, which makes all watchers read the data"
+                    + " again. Needs --bump-revision.")
+    private boolean markCompacted;
+
+    @Option(
+            names = "--without-auth",
+            description =
+                    "Do not restore the users and roles of default. Everyone who can reach the new cluster can then"
+                            + " read and write everything. Use this if nobody knows the password of root.")
+    private boolean withoutAuth;
+
+    /**
+     * The restore that these flags ask for.
+     *
+     * @param command is blamed for invalid flags, and receives the progress
+     */
+    Restore restoreOf(Path source, Restore.DigestPolicy digestPolicy, CommandLine command) {
+        if (addedRevisions < 0 || addedRevisions > Revision.MAX_MAIN || addedRevisions > 0 != markCompacted) {
+            throw new ParameterException(
+                    command, "--bump-revision, with a positive number, and --mark-compacted need each other");
+        }
+        var members = InitialMember.parseList(initialCluster == null ? name + "=" + peerUrl : initialCluster);
+        var own = new InitialMember(name, Url.parse("--initial-advertise-peer-urls", peerUrl));
+        if (!members.contains(own)) {
+            throw new StartRefusedException("--initial-cluster does not contain " + own
+                    + ", which are --name and --initial-advertise-peer-urls of this member");
+        }
+        var store = new StoreRestore(
+                withoutAuth ? StoreRestore.AuthPolicy.DROPPED : StoreRestore.AuthPolicy.KEPT, addedRevisions);
+        return new Restore(source, digestPolicy, store, own, members, token, directory(), command.getErr()::println);
+    }
+
+    Path directory() {
+        return dataDir == null ? Path.of(name + ".data") : dataDir;
+    }
+
+    void report(Restore.Result restored, PrintStream out) {
+        var first = restored.first();
+        out.printf("restored revision %d and %d leases to %s%n", first.revision(), first.leases(), directory());
+        first.left().forEach(left -> out.println("not restored: " + left));
+        restored.notes().forEach(out::println);
+        out.printf("start this member with --name=%s --data-dir=%s and its URLs%n", name, directory());
+    }
+}

@@ -1,0 +1,178 @@
+package io.raftkv.server.backup.restore;
+
+import io.raftkv.client.proto.etcdserverpb.AlarmMember;
+import io.raftkv.client.proto.etcdserverpb.AlarmType;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.server.backup.AuthBuckets;
+import io.raftkv.server.backup.Buckets;
+import io.raftkv.server.backup.LeaseRecord;
+import io.raftkv.server.bbolt.BoltReader;
+import io.raftkv.server.bbolt.DamagedFileException;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.mvcc.EtcdEvent.MalformedEventException;
+import io.raftkv.server.mvcc.Revision;
+import io.raftkv.server.state.ApplyBatch;
+import io.raftkv.server.state.RestoredStore;
+import io.raftkv.server.store.OrderedStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Writes the data of a snapshot to an empty store. The snapshot stands for the first log entry, so a member that is added
+ * later receives it from another member.
+ *
+ * @param authPolicy whether to restore the users and roles
+ * @param addedRevisions how far the revision is raised; if it is, all earlier revisions are compacted
+ */
+public record StoreRestore(AuthPolicy authPolicy, long addedRevisions) {
+    private static final long TERM = 1;
+    private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
+
+    /** The users and roles are read into memory. */
+    private static final int MAX_BUCKET_BYTES = 32 << 20;
+
+    /** Whether the new store has the users and roles of the old one, and needs them if the old one did. */
+    public enum AuthPolicy {
+        /** They are restored. */
+        KEPT,
+        /** They are left out. */
+        DROPPED
+    }
+
+    /**
+     * What was restored.
+     *
+     * @param revision the revision of the new store
+     * @param leases the number of leases
+     * @param left what was not restored, in words
+     */
+    public record Result(long revision, long leases, List<String> left) {}
+
+    /** Where the log of a restored store begins. */
+    public static SnapshotMetadata logStart(Configuration founders) {
+        return new SnapshotMetadata(new LogPosition(ClusterIdentity.RESTORED_INDEX, TERM), founders);
+    }
+
+    /**
+     * Checks the digest of a snapshot that a client has sent, and restores it.
+     *
+     * @param maxValueBytes the size of the largest entry that is accepted
+     * @throws BackupException if the file cannot be used
+     */
+    public Result fill(OrderedStore empty, Path snapshot, int maxValueBytes) throws BackupException {
+        try (var file = SnapshotFile.open(snapshot)) {
+            if (!file.hasDigest()) {
+                throw new BackupException(
+                        snapshot + " has no SHA-256 digest at its end: it is incomplete, or not a snapshot");
+            }
+            file.digest(true);
+            try {
+                return fill(empty, file.database(maxValueBytes), Catalog.EMPTY);
+            } catch (IOException e) {
+                throw file.unusable(e);
+            }
+        }
+    }
+
+    /** Restores a database, durably, together with a catalog of keyspaces. */
+    public Result fill(OrderedStore empty, BoltReader database, Catalog catalog) throws IOException {
+        var left = listOmitted(database, authPolicy);
+        var meta = read(database, Buckets.META);
+        long finished = revision(meta, Buckets.FINISHED_COMPACTION);
+        long compacted = Math.max(finished, revision(meta, Buckets.SCHEDULED_COMPACTION));
+        try (var store = new RestoredStore(empty, finished)) {
+            if (authPolicy == AuthPolicy.KEPT) {
+                store.add(AuthBuckets.read(
+                        read(database, Buckets.AUTH),
+                        read(database, Buckets.AUTH_USERS),
+                        read(database, Buckets.AUTH_ROLES),
+                        ClusterIdentity.RESTORED_INDEX));
+            }
+            store.add(catalog);
+            long leases = fill(store, database);
+            if (addedRevisions > 0) {
+                compacted = store.revision() + addedRevisions;
+                store.raise(compacted);
+            }
+            store.finish(compacted, ClusterIdentity.RESTORED_INDEX);
+            return new Result(store.revision(), leases, left);
+        }
+    }
+
+    private static long fill(RestoredStore store, BoltReader database) throws IOException {
+        var leases = new long[1];
+        database.forEach(Buckets.LEASE, (id, record) -> {
+            store.add(LeaseRecord.decode(record, ClusterIdentity.RESTORED_INDEX));
+            if (++leases[0] > ApplyBatch.MAX_LEASES) {
+                throw new DamagedFileException(
+                        "it has more than " + ApplyBatch.MAX_LEASES + " leases, the limit of a keyspace");
+            }
+        });
+        database.forEach(Buckets.KEY, (key, value) -> {
+            try {
+                store.add(key, value);
+            } catch (MalformedEventException e) {
+                throw new DamagedFileException("bucket " + Buckets.KEY + ": " + e.getMessage());
+            }
+        });
+        return leases[0];
+    }
+
+    /** What is not restored. */
+    private static List<String> listOmitted(BoltReader database, AuthPolicy authPolicy) throws IOException {
+        if (!database.buckets().contains(Buckets.KEY)) {
+            throw new DamagedFileException("it has no bucket " + Buckets.KEY);
+        }
+        var left = new ArrayList<String>();
+        int users = read(database, Buckets.AUTH_USERS).size();
+        int roles = read(database, Buckets.AUTH_ROLES).size();
+        if (authPolicy == AuthPolicy.DROPPED && users + roles > 0) {
+            left.add("users (" + users + ") and roles (" + roles
+                    + "); everyone who can reach the new cluster can read and" + " write everything");
+        }
+        database.forEach(Buckets.ALARM, (alarm, nothing) -> {
+            if (AlarmMember.parseFrom(alarm).getAlarm() == AlarmType.CORRUPT) {
+                left.add("the alarm CORRUPT: the old cluster had found that its members had different data");
+            }
+        });
+        return left;
+    }
+
+    /** Reads a bucket with few entries. */
+    private static Map<String, byte[]> read(BoltReader database, String bucket) throws IOException {
+        var entries = new HashMap<String, byte[]>();
+        var bytes = new AtomicLong();
+        database.forEach(bucket, (key, value) -> {
+            if (bytes.addAndGet(100L + key.length + value.length) > MAX_BUCKET_BYTES) {
+                throw new DamagedFileException(
+                        "bucket " + bucket + " has more than " + (MAX_BUCKET_BYTES >> 20) + " MiB");
+            }
+            entries.put(new String(key, StandardCharsets.UTF_8), value);
+        });
+        return entries;
+    }
+
+    /** A revision in the bucket {@code meta}, 0 if it is missing. */
+    private static long revision(Map<String, byte[]> meta, String name) throws DamagedFileException {
+        byte[] revision = meta.get(name);
+        if (revision == null) {
+            return 0;
+        }
+        long main =
+                revision.length == REVISION_BYTES ? ByteBuffer.wrap(revision).getLong() : -1;
+        if (main < 0 || main > Revision.MAX_MAIN) {
+            throw new DamagedFileException(name + " in bucket " + Buckets.META + " is not a revision");
+        }
+        return main;
+    }
+}

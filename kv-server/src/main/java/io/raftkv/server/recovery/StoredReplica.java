@@ -1,0 +1,41 @@
+package io.raftkv.server.recovery;
+
+import io.raftkv.raft.node.Survivor;
+import io.raftkv.server.state.MvccStore;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a stopped server has of one keyspace, in a copy that may be changed.
+ *
+ * @param dataDir the original
+ * @param server the member id of the replica
+ * @param store empty if the stored one is damaged
+ * @param log null if it cannot be used with this store
+ * @param damage why a server could not start this replica; empty if it could
+ * @param release closes what only this replica uses
+ */
+public record StoredReplica(
+        Path dataDir,
+        long server,
+        MvccStore store,
+        @Nullable Survivor log,
+        String damage,
+        Runnable release) implements AutoCloseable {
+
+    /** The index of the last entry that can be recovered. */
+    long lastIndex() {
+        return log == null ? store.state().appliedIndex() : log.lastEntry().index();
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (log != null) {
+                log.close();
+            }
+        } finally {
+            release.run();
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.raftkv.server;
+
+import static io.raftkv.server.OperatedCluster.kvutl;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftkv.client.Credentials;
+import io.raftkv.client.Get;
+import io.raftkv.client.KeyRange;
+import io.raftkv.server.store.rocksdb.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The ways back after a power cut that one of three disks has survived. */
+@ExtendWith(PatientAwaits.class)
+class LostMajorityIT {
+    private static final List<String> KEYSPACES = List.of("default", "events");
+    private static final int WRITES = 20;
+
+    @TempDir
+    static Path images;
+
+    private static long formerCluster;
+
+    @TempDir
+    Path directory;
+
+    private OperatedCluster cluster;
+
+    @BeforeAll
+    static void writeAndCutThePower() throws IOException {
+        try (var former = new OperatedCluster(images.resolve("former"), 3)) {
+            former.start(1, 2, 3);
+            formerCluster = former.server(1).identity().clusterId();
+            former.kvctl(1, "keyspace add events --quota=1GiB").ok();
+            if (former.kvctl(1, "keyspace add elsewhere --replicas=1").ok().contains("serves on n1")) {
+                former.kvctl(1, "keyspace move elsewhere --to=n2").ok();
+            }
+            await().until(() -> former.kvctl(1, "keyspace list").text().contains("events, ready"));
+            for (String keyspace : KEYSPACES) {
+                try (var client = former.client(1, keyspace)) {
+                    IntStream.range(0, WRITES).forEach(i -> client.put("k" + i, keyspace));
+                    if (keyspace.equals("events")) {
+                        client.auth().addUser(new Credentials("root", "p"));
+                        client.auth().grantRole("root", "root");
+                        client.auth().enable();
+                    }
+                }
+            }
+            await().ignoreException(IOException.class).until(() -> {
+                DirectoryTree.delete(images.resolve("n1"));
+                former.copyWhileRunning(1, images.resolve("n1"));
+                return true;
+            });
+        }
+    }
+
+    @BeforeEach
+    void prepare() {
+        cluster = new OperatedCluster(directory, 3);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void recoverKeepsAllWritesAndNeverChangesTheSurvivor() throws IOException {
+        var before = contentOf(images.resolve("n1"));
+        String recover = "recover " + images.resolve("n1") + " --name=n1 --initial-advertise-peer-urls="
+                + cluster.peerUrl(1) + " --data-dir=" + cluster.data(1);
+
+        assertThat(kvutl(recover + " --dry-run").ok())
+                .containsPattern(
+                        "events: from .*n1, up to entry \\d+ of term \\d+; \\d+ entries were not known to be committed")
+                .contains("elsewhere: NOT RECOVERED");
+        assertThat(cluster.data(1)).doesNotExist();
+        kvutl(recover).ok();
+        cluster.start(1);
+
+        assertRecovered();
+        assertThat(contentOf(images.resolve("n1"))).isEqualTo(before);
+        assertThat(kvutl("recover " + cluster.data(1) + " --dry-run").failed()).contains("a running server uses it");
+    }
+
+    @Test
+    void recoverReadsALogWhoseVoteOrStoreIsDamaged() throws IOException {
+        copySurvivor(directory.resolve("damaged"));
+        Files.write(directory.resolve("damaged/raft/vote"), new byte[8192]);
+        Files.writeString(directory.resolve("damaged/keyspaces/store/CURRENT"), "nonsense");
+
+        assertThat(kvutl("recover " + directory.resolve("damaged") + " --name=n1 --initial-advertise-peer-urls="
+                                + cluster.peerUrl(1) + " --data-dir=" + cluster.data(1))
+                        .ok())
+                .contains("default: WARNING", "events: WARNING");
+        cluster.start(1);
+
+        assertRecovered();
+    }
+
+    @Test
+    void forceNewClusterActsOnce() throws IOException {
+        copySurvivor(cluster.data(1));
+        cluster.startWith(1, "--force-new-cluster");
+        assertRecovered();
+        long forced = cluster.server(1).identity().clusterId();
+        cluster.kvctl(1, "member add n2 --peer-urls=" + cluster.peerUrl(2)).ok();
+        cluster.startWith(2, "--force-new-cluster", "--initial-cluster-state=existing");
+        await().until(() -> cluster.kvctl(1, "keyspace list").text().contains("n1 n2,"));
+        cluster.stop(1, 2);
+
+        cluster.startWith(1, "--force-new-cluster");
+        cluster.startWith(2, "--force-new-cluster");
+
+        assertRecovered();
+        assertThat(List.of(cluster.server(1), cluster.server(2)))
+                .allMatch(server -> server.identity().clusterId() == forced);
+    }
+
+    @Test
+    void memberWithoutALeaderSavesItsWholeLogAndSaysThatItMayBeStale() throws IOException {
+        copySurvivor(cluster.data(1));
+        DirectoryTree.delete(cluster.data(1).resolve("store")); // as if it had never been flushed
+        cluster.startWith(1, "--election-timeout=500");
+        Path file = directory.resolve("last.db");
+
+        assertThat(cluster.kvctl(1, "snapshot save " + file).ok()).contains("WARNING: the snapshot may be stale");
+        assertThat(kvutl("snapshot status " + file + " -w json").ok()).contains("\"totalKey\":" + WRITES);
+        assertThat(cluster.kvctl(1, "--command-timeout=3s keyspace list").ok()).contains("This is the local state");
+        assertThat(cluster.kvctl(1, "--command-timeout=3s snapshot save --all-keyspaces " + directory.resolve("b"))
+                        .failed())
+                .contains("stale or incomplete");
+        assertThat(directory.resolve("b")).doesNotExist();
+    }
+
+    private void assertRecovered() {
+        assertThat(cluster.server(1).identity().clusterId()).isNotEqualTo(formerCluster);
+        for (String keyspace : KEYSPACES) {
+            try (var client = cluster.client(1, keyspace)) {
+                assertThat(client.get(Get.of(KeyRange.prefix("k"))).count())
+                        .as(keyspace)
+                        .isEqualTo(WRITES);
+            }
+        }
+        assertThat(cluster.kvctl(1, "--keyspace=events get k1").failed()).contains("user name is empty");
+        assertThat(cluster.kvctl(1, "keyspace list").ok()).contains("1.1 GB").doesNotContain("elsewhere");
+    }
+
+    private static void copySurvivor(Path target) throws IOException {
+        new OperatedCluster(images, 1).copyWhileRunning(1, target);
+    }
+
+    private static Map<Path, String> contentOf(Path directory) throws IOException {
+        var content = new TreeMap<Path, String>();
+        try (var files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                content.put(
+                        file,
+                        Files.getLastModifiedTime(file) + " "
+                                + (Files.isDirectory(file) ? 0 : Arrays.hashCode(Files.readAllBytes(file))));
+            }
+        }
+        return content;
+    }
+}
