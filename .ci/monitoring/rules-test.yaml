@@ -307,3 +307,26 @@ tests:
         eval_time: 12m
         exp_samples:
           - { labels: '{alertname="RaftKvAuditLinesLost"}', value: 1 }
+
+  - name: trouble in keyspaces raises alerts, and a keyspace without a quota or a joining replica does not
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raftkv_keyspace_condition{job="raft-kv", instance="a", keyspace="lost", condition="no_majority"}', values: 1x30 }
+      - { series: 'raftkv_keyspace_condition{job="raft-kv", instance="a", keyspace="few", condition="degraded"}', values: 1x30 }
+      - { series: 'raftkv_keyspace_has_leader{job="raft-kv", instance="a", keyspace="few"}', values: 1x30 }
+      - { series: 'raftkv_keyspace_has_leader{job="raft-kv", instance="b", keyspace="few"}', values: 0x30 }
+      - { series: 'raftkv_keyspace_db_bytes{job="raft-kv", instance="a", keyspace="few"}', values: 900x30 }
+      - { series: 'raftkv_keyspace_quota_bytes{job="raft-kv", instance="a", keyspace="few"}', values: 0x30 }
+      - { series: 'raftkv_keyspace_db_bytes{job="raft-kv", instance="a", keyspace="full"}', values: 900x30 }
+      - { series: 'raftkv_keyspace_quota_bytes{job="raft-kv", instance="a", keyspace="full"}', values: 1000x30 }
+      - { series: 'raftkv_keyspace_alarms{job="raft-kv", instance="a", keyspace="full", alarm="NOSPACE"}', values: 1x30 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="RaftKvKeyspaceUnavailable"}', value: 1 }
+          - { labels: '{alertname="RaftKvKeyspaceDegraded"}', value: 1 }
+          - { labels: '{alertname="RaftKvKeyspaceAlarm"}', value: 1 }
+          - { labels: '{alertname="RaftKvKeyspaceQuotaAlmostReached"}', value: 1 }

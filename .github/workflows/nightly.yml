@@ -340,6 +340,32 @@ jobs:
           name: client-memory-logs-${{ strategy.job-index }}
           path: jepsen-lite/target/client-memory
 
+  recovery:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        check: [procedures, large-log, wrong-owner, bootstrap]
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # The former release is built from the history.
+          fetch-depth: 0
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # Another user must be able to read the checkout.
+      - run: mvn -B -ntp package -Dmaven.test.skip=true && chmod o+x "$HOME"
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/recovery/run ${{ matrix.check }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: recovery-logs-${{ matrix.check }}
+          path: target/recovery/**/n*.log
+
   released-etcd:
     runs-on: ubuntu-latest
     timeout-minutes: 45

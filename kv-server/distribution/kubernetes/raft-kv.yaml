@@ -164,7 +164,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: raft-kv
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: 900
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -229,7 +229,8 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           lifecycle:
-            # Removes nobody if the pod is only being restarted.
+            # Drains and removes the members that the set has given up. A pod that is only being restarted waits until all
+            # keyspaces can do without it.
             preStop:
               exec:
                 command:

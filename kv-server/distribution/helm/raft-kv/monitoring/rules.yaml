@@ -125,6 +125,31 @@ groups:
         labels: { severity: critical }
         annotations: { summary: "The alarm {{ $labels.alarm }} is active, and puts are refused: see kvctl alarm list." }
 
+  - name: raft-kv-keyspaces
+    rules:
+      # Every member reports the condition of every keyspace. The others may still report a former one.
+      - alert: RaftKvKeyspaceUnavailable
+        expr: >
+          max by (namespace, job, keyspace) (raftkv_keyspace_condition{job=~".*raft-kv.*", condition=~"no_majority|starting"})
+          or max by (namespace, job, keyspace) (raftkv_keyspace_has_leader{job=~".*raft-kv.*"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "The keyspace {{ $labels.keyspace }} serves no client: see kvctl diagnose." }
+      - alert: RaftKvKeyspaceDegraded
+        expr: max by (namespace, job, keyspace) (raftkv_keyspace_condition{job=~".*raft-kv.*", condition="degraded"})
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "The keyspace {{ $labels.keyspace }} lacks replicas: see kvctl keyspace status." }
+      - alert: RaftKvKeyspaceAlarm
+        expr: max by (namespace, job, keyspace, alarm) (raftkv_keyspace_alarms{job=~".*raft-kv.*"}) > 0
+        labels: { severity: critical }
+        annotations: { summary: "The keyspace {{ $labels.keyspace }} refuses puts because of the alarm {{ $labels.alarm }}: see kvctl diagnose." }
+      - alert: RaftKvKeyspaceQuotaAlmostReached
+        expr: max by (namespace, job, keyspace) (raftkv_keyspace_db_bytes{job=~".*raft-kv.*"} / (raftkv_keyspace_quota_bytes > 0)) > 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations: { summary: "The keyspace {{ $labels.keyspace }} has used 80 % of its quota. Compact it, or raise the quota." }
+
   - name: raft-kv-capacity
     rules:
       # A member refuses puts below 65 MiB.

@@ -24,7 +24,7 @@ spec:
           initContainers:
             - name: save
               {{- include "raft-kv.container" . | nindent 14 }}
-              command: [java, "@/kvctl", snapshot, save, /backup/$(POD_NAME).db]
+              command: [java, "@/kvctl", snapshot, save, --all-keyspaces, /backup/$(POD_NAME).backup]
               env:
                 {{- include "raft-kv.podName" . | nindent 16 }}
                 - name: RAFTKV_ENDPOINTS

@@ -33,7 +33,7 @@ spec:
     spec:
       {{- include "raft-kv.pod" . | nindent 6 }}
       serviceAccountName: {{ $name }}
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: 900
       affinity:
         {{- with .Values.affinity }}
         {{- toYaml . | nindent 8 }}
@@ -129,7 +129,8 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           lifecycle:
-            # Removes nobody if the pod is only being restarted.
+            # Drains and removes the members that the set has given up. A pod that is only being restarted waits until all
+            # keyspaces can do without it.
             preStop:
               exec:
                 command: {{- include "raft-kv.shrink" . | nindent 18 }}
