@@ -23,6 +23,8 @@ record ReplicaDirectories(Disk disk, long clusterId) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectories.class);
 
+    static final StorageOptions WITHOUT_PREALLOCATION = new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1);
+
     private static final String PARENT = "replicas";
     private static final Pattern NAME = Pattern.compile("([1-9a-f][0-9a-f]{0,15})-([1-9a-f][0-9a-f]{0,15})");
 
@@ -80,27 +82,47 @@ record ReplicaDirectories(Disk disk, long clusterId) {
         var byReplica = batches.stream()
                 .collect(Collectors.groupingBy(Journal.Batch::replica, LinkedHashMap::new, Collectors.toList()));
         for (var its : byReplica.entrySet()) {
-            if (has(its.getKey())) {
-                recover(its.getKey(), its.getValue());
+            var replica = its.getKey();
+            boolean isRecovered = has(replica) && tolerateDamage(replica, () -> recover(replica, its.getValue()));
+            if (!isRecovered && (has(replica) || JournaledLog.isSalvaged(diskOf(replica)))) {
+                tolerateDamage(
+                        replica,
+                        () -> JournaledLog.salvage(
+                                diskOf(replica), identityOf(replica), WITHOUT_PREALLOCATION, its.getValue()));
             }
         }
     }
 
-    private void recover(Replica replica, List<Journal.Batch> batches) throws IOException {
-        var identity = new Identity(clusterId, replica.server());
-        var withoutPreallocation = new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1);
-        try (var storage = RaftStorage.open(diskOf(replica), identity, withoutPreallocation)) {
+    private void recover(Replica replica, List<Journal.Batch> batches) {
+        try (var storage = RaftStorage.open(diskOf(replica), identityOf(replica), WITHOUT_PREALLOCATION)) {
             JournaledLog.open(diskOf(replica), storage).recover(batches);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    /** Returns false if the work has found the replica damaged. */
+    private static boolean tolerateDamage(Replica replica, Work work) throws IOException {
+        try {
+            work.run();
+            return true;
         } catch (StorageException e) {
             if (!e.isLostData()) {
                 throw e;
             }
-            JournaledLog.giveUp(diskOf(replica));
             LOG.warn(
-                    "gave up a damaged replica, which must be replaced; the others go on replica={} cause={}",
+                    "giving up a damaged replica, which must be replaced; the others go on replica={} cause={}",
                     replica,
                     e.getMessage());
+            return false;
         }
+    }
+
+    private Identity identityOf(Replica replica) {
+        return new Identity(clusterId, replica.server());
     }
 
     private static String pathOf(Replica replica) {

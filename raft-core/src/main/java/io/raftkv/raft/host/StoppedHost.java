@@ -4,7 +4,6 @@ import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.raft.storage.StorageOptions;
 import java.io.IOException;
 import java.util.List;
 
@@ -29,9 +28,7 @@ public final class StoppedHost {
      * @throws StorageException if the journal is damaged or belongs to another host
      */
     public void settleJournal() throws IOException {
-        directories
-                .openJournal(host, new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1))
-                .close();
+        directories.openJournal(host, ReplicaDirectories.WITHOUT_PREALLOCATION).close();
     }
 
     /** See {@link RaftHost#replicas}. */

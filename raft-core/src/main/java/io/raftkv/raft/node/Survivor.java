@@ -95,8 +95,13 @@ public final class Survivor implements AutoCloseable {
      * @param progress receives the index of the last entry after each batch
      */
     public void applyAll(LongConsumer progress) {
-        while (position < state.lastLogIndex()) {
-            var entries = storage.read(position + 1, state.lastLogIndex(), BATCH_BYTES);
+        applyUpTo(state.lastLogIndex(), progress);
+    }
+
+    /** Like {@link #applyAll}, but stops after the entry with this index. */
+    public void applyUpTo(long index, LongConsumer progress) {
+        while (position < Math.min(index, state.lastLogIndex())) {
+            var entries = storage.read(position + 1, index, BATCH_BYTES);
             var commands = entries.stream()
                     .filter(entry -> entry.type() == EntryType.COMMAND)
                     .toList();

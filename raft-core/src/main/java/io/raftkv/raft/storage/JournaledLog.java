@@ -20,6 +20,10 @@ import java.util.List;
  */
 public final class JournaledLog {
     private static final String EPOCH_PATH = "epoch";
+
+    /** The same file of a storage that must never be started again. */
+    private static final String SALVAGED_EPOCH_PATH = "epoch.damaged";
+
     private static final FileFormat EPOCH_FORMAT = new FileFormat(0x7261_6674_6b76_2d65L, 1); // "raftkv-e"
     private static final int EPOCH_BYTES = 64;
 
@@ -73,8 +77,35 @@ public final class JournaledLog {
 
     /** Takes over the writes of an open storage, which must have been {@linkplain #create created} by this class. */
     public static JournaledLog open(Disk disk, RaftStorage storage) {
+        return open(disk, storage, EPOCH_PATH);
+    }
+
+    /** Whether the storage in this directory was given up by {@link #salvage}. */
+    public static boolean isSalvaged(Disk disk) throws IOException {
+        return disk.exists(SALVAGED_EPOCH_PATH);
+    }
+
+    /**
+     * Gives up a closed storage that is damaged, but lets its log have these batches, because recovery may still need
+     * them. Can be repeated.
+     *
+     * @throws StorageException if more than the term and vote are damaged; the storage is given up nevertheless
+     */
+    public static void salvage(Disk disk, Identity identity, StorageOptions options, List<Journal.Batch> batches)
+            throws IOException {
+        if (exists(disk)) {
+            disk.rename(EPOCH_PATH, SALVAGED_EPOCH_PATH);
+            disk.forceDirectory("");
+        }
+        RaftStorage.discardVote(disk, identity);
+        try (var storage = RaftStorage.open(disk, identity, options)) {
+            open(disk, storage, SALVAGED_EPOCH_PATH).recover(batches);
+        }
+    }
+
+    private static JournaledLog open(Disk disk, RaftStorage storage, String epochPath) {
         var block = ByteBuffer.allocate(EPOCH_BYTES);
-        try (var file = disk.open(EPOCH_PATH)) {
+        try (var file = disk.open(epochPath)) {
             file.read(block, 0);
         } catch (IOException e) {
             throw storage.failed("reading", e);

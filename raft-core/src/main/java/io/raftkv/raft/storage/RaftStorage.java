@@ -89,8 +89,8 @@ public final class RaftStorage implements AutoCloseable {
     }
 
     /**
-     * Replaces the term and vote, so that the log can be read even if they are damaged. Only for a copy of a directory:
-     * no server may ever start with it.
+     * Replaces the term and vote, so that the log can be read even if they are damaged. No server may ever start with
+     * the directory afterwards.
      */
     public static void discardVote(Disk copy, Identity identity) throws IOException {
         VoteFile.replaceByLastTerm(copy, identity);
