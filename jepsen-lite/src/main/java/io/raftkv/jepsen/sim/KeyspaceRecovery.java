@@ -74,27 +74,10 @@ final class KeyspaceRecovery {
      * a machine that is damaged or about to be removed may still run, and get new replicas.
      */
     Optional<String> excuseOf(Keyspace keyspace) {
-        if (wasBornWithoutMajority(keyspace)) {
-            return Optional.of(
-                    nameOf(keyspace) + " has begun with two replicas, and lost one before its first election");
-        }
         return keyspace.term() > 0
                         && servers.keyspace(keyspace.group()).dependsOnDoomedReplica(servers.losses()::isGone)
                 ? Optional.of(nameOf(keyspace) + " needs a replica that began on a machine that was about to be lost")
                 : Optional.empty();
-    }
-
-    /**
-     * Whether one of only two founders was created, and then lost with its machine before the keyspace had a leader. The
-     * controller cannot know that such a keyspace has no data. It must replace a founder that was never created.
-     */
-    private boolean wasBornWithoutMajority(Keyspace keyspace) {
-        return keyspace.term() == 0
-                && keyspace.founders().size() == 2
-                && keyspace.replicas().stream()
-                        .anyMatch(replica -> keyspace.votes(replica)
-                                && replica.stage() != Assignment.Stage.PLANNED
-                                && servers.losses().isGone(replica.machine()));
     }
 
     /** The keyspaces that must recover. */

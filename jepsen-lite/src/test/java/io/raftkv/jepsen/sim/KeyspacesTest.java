@@ -117,7 +117,7 @@ class KeyspacesTest {
 
     /** The second {@code events} begins on S3 and S4. S4 is lost after creating its replica, while S3 is paused. */
     @Test
-    void keyspaceThatLosesOneOfTwoFoundersBeforeItsFirstElectionGetsNoVerdict() {
+    void keyspaceThatLosesOneOfTwoFoundersBeforeItsFirstElectionRecovers() {
         TestResult result = run(5, 12, """
                 1900ms disk-corrupt start disk-corrupt S4 identity
                 2000ms kill start kill S5
@@ -130,9 +130,7 @@ class KeyspacesTest {
                 10700ms pause end resume S3
                 """, Build.CORRECT);
 
-        assertThat(verdictOf(result, "recovery"))
-                .isEqualTo(new Verdict.Unknown(
-                        "keyspace events.2 has begun with two replicas, and lost one before its first election"));
+        assertThat(verdictOf(result, "recovery")).isInstanceOf(Verdict.Valid.class);
     }
 
     /** S2 is damaged, but runs until it is killed. By then it has the only replica of {@code scratch}. */

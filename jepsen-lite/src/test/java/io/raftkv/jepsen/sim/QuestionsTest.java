@@ -14,6 +14,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.raftkv.AddKeyspaceRequest;
+import io.raftkv.client.proto.raftkv.BackupRequest;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
 import io.raftkv.client.proto.v3electionpb.CampaignRequest;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
@@ -47,7 +48,8 @@ class QuestionsTest {
                     LockRequest.getDescriptor(),
                     CampaignRequest.getDescriptor(),
                     OpenSessionRequest.getDescriptor(),
-                    AddKeyspaceRequest.getDescriptor())
+                    AddKeyspaceRequest.getDescriptor(),
+                    BackupRequest.getDescriptor())
             .map(Descriptor::getFile)
             .toList();
 
