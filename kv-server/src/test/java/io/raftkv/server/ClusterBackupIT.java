@@ -82,7 +82,9 @@ class ClusterBackupIT {
                                     AS_ROOT + "keyspace restore events " + backup.resolve("solo1.db")
                                             + " --replace=events")
                             .ok())
-                    .contains("serves on n1, n2, n3");
+                    .contains("replace it");
+            await().until(() ->
+                    cluster.kvctl(1, AS_ROOT + "keyspace list").text().matches("(?s)copy, ready.*events, ready.*"));
             assertFilled(cluster, "events", "solo1", "other");
             cluster.stop(1, 2, 3);
             cluster.start(1, 3);
@@ -136,7 +138,9 @@ class ClusterBackupIT {
             await().until(() -> cluster.kvctl(2, "put after 2").code() == 0);
             Path file = directory.resolve("backup.db");
 
-            cluster.kvctl(1, "--endpoints=" + cluster.endpoint(2) + " snapshot save " + file)
+            cluster.kvctl(
+                            1,
+                            "--endpoints=" + cluster.endpoint(1) + "," + cluster.endpoint(2) + " snapshot save " + file)
                     .ok();
 
             assertThat(kvutl("snapshot status " + file + " -w json").ok()).contains("\"totalKey\":2");

@@ -377,6 +377,7 @@ class KeyspacesIT {
                 .orElseThrow();
         String connections = "raftkv_keyspaces_forwarding_connections";
         assertThat(Scrape.of(without).sum(connections)).isEqualTo(2);
+        first.keyspaces().drainToShrink(removed.name());
 
         await().ignoreExceptionsInstanceOf(KvException.class).until(() -> {
             if (first.memberList().members().size() == 3) {

@@ -90,8 +90,8 @@ class LastCopyIT {
         assertThat(kvutl("diagnose --data-dir=" + cluster.data(3)).failed())
                 .contains("keyspace solo", "its directory is missing");
         cluster.start(2, 3);
-        awaitList("events, no majority");
-        awaitList("solo, no majority");
+        awaitList("events, no majority, , n1 n2(lost) n3(lost)");
+        awaitList("solo, no majority, , n3(lost)");
 
         assertThat(cluster.kvctl(1, "diagnose --interval=1ms").failed())
                 .contains("the keyspace events has lost its majority", "kvctl keyspace recover events");

@@ -59,10 +59,11 @@ class LostMajorityIT {
                     }
                 }
             }
-            await().ignoreException(IOException.class).until(() -> {
+            await().ignoreExceptions().until(() -> {
                 DirectoryTree.delete(images.resolve("n1"));
+                var before = contentOf(former.data(1));
                 former.copyWhileRunning(1, images.resolve("n1"));
-                return true;
+                return before.equals(contentOf(former.data(1)));
             });
         }
     }
@@ -112,6 +113,22 @@ class LostMajorityIT {
     }
 
     @Test
+    void entriesInTheJournalSurviveADamagedVoteAndAStart() throws IOException {
+        copySurvivor(cluster.data(1));
+        try (var replicas = Files.list(cluster.data(1).resolve("keyspaces/raft/replicas"))) {
+            for (Path replica : replicas.toList()) {
+                Files.write(replica.resolve("vote"), new byte[8192]);
+            }
+        }
+        cluster.start(1);
+        cluster.stop(1);
+
+        cluster.startWith(1, "--force-new-cluster");
+
+        assertRecovered();
+    }
+
+    @Test
     void forceNewClusterActsOnce() throws IOException {
         copySurvivor(cluster.data(1));
         cluster.startWith(1, "--force-new-cluster");
@@ -139,10 +156,12 @@ class LostMajorityIT {
 
         assertThat(cluster.kvctl(1, "snapshot save " + file).ok()).contains("WARNING: the snapshot may be stale");
         assertThat(kvutl("snapshot status " + file + " -w json").ok()).contains("\"totalKey\":" + WRITES);
-        assertThat(cluster.kvctl(1, "--command-timeout=3s keyspace list").ok()).contains("This is the local state");
-        assertThat(cluster.kvctl(1, "--command-timeout=3s snapshot save --all-keyspaces " + directory.resolve("b"))
-                        .failed())
-                .contains("stale or incomplete");
+        await().until(() ->
+                cluster.kvctl(1, "--command-timeout=1s keyspace list").text().contains("This is the local state"));
+        await().until(() -> cluster.kvctl(
+                        1, "--command-timeout=1s snapshot save --all-keyspaces " + directory.resolve("b"))
+                .failed()
+                .contains("stale or incomplete"));
         assertThat(directory.resolve("b")).doesNotExist();
     }
 

@@ -50,11 +50,9 @@ public record BackupCatalog(List<Entry> keyspaces) {
      * @param replicas how many it should have; 0 for the first keyspace
      * @param quotaBytes 0 for that of the servers
      * @param rate requests per second; 0 for no limit
-     * @param copiesAuth whether it has yet to copy the users of the first keyspace
      * @param sha256 the digest at the end of its snapshot, in hexadecimal; empty if it is missing
      */
-    public record Entry(
-            String name, int replicas, long quotaBytes, int rate, boolean copiesAuth, State state, String sha256) {
+    public record Entry(String name, int replicas, long quotaBytes, int rate, State state, String sha256) {
         /** Refuses a name that could lead out of the directory. */
         public Entry {
             if (!NAME.matcher(name).matches()) {
@@ -64,7 +62,7 @@ public record BackupCatalog(List<Entry> keyspaces) {
 
         /** A keyspace that has not been saved yet. */
         public Entry(String name, int replicas, long quotaBytes, int rate) {
-            this(name, replicas, quotaBytes, rate, false, State.MISSING, "");
+            this(name, replicas, quotaBytes, rate, State.MISSING, "");
         }
 
         /** Its snapshot. */
@@ -79,13 +77,7 @@ public record BackupCatalog(List<Entry> keyspaces) {
                 file.read(digest, file.size() - digest.capacity());
             }
             return new Entry(
-                    name,
-                    replicas,
-                    quotaBytes,
-                    rate,
-                    copiesAuth,
-                    newState,
-                    HexFormat.of().formatHex(digest.array()));
+                    name, replicas, quotaBytes, rate, newState, HexFormat.of().formatHex(digest.array()));
         }
     }
 
@@ -101,7 +93,7 @@ public record BackupCatalog(List<Entry> keyspaces) {
         for (Entry each : keyspaces) {
             text.append("  - {name: \"" + each.name() + "\", replicas: " + each.replicas() + ", quota-bytes: "
                     + each.quotaBytes()
-                    + ", rate: " + each.rate() + ", copy-auth: " + each.copiesAuth() + ", state: "
+                    + ", rate: " + each.rate() + ", state: "
                     + each.state().name().toLowerCase(Locale.ROOT) + ", sha256: \"" + each.sha256() + "\"}\n");
         }
         text.append("count: ").append(keyspaces.size()).append('\n');
@@ -151,7 +143,6 @@ public record BackupCatalog(List<Entry> keyspaces) {
                 field(fields, "replicas", Integer.class),
                 field(fields, "quota-bytes", Number.class).longValue(),
                 field(fields, "rate", Integer.class),
-                field(fields, "copy-auth", Boolean.class),
                 Stream.of(State.values())
                         .filter(each -> each.name().equalsIgnoreCase(state))
                         .findFirst()

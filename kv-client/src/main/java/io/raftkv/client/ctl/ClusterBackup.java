@@ -8,6 +8,7 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.UnavailableException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Saves all keyspaces of a cluster into a directory; see {@link BackupCatalog}. Each is saved as of its own moment. */
@@ -49,12 +54,15 @@ final class ClusterBackup {
         try {
             boolean isComplete = saveIn(part);
             Path saved = isComplete ? target : sibling(target, ".incomplete");
-            Path former = sibling(target, ".former");
-            delete(former);
+            Path former = sibling(saved, ".former"); // after a crash, it may be all that is left
             if (Files.exists(saved)) {
+                delete(former);
                 Files.move(saved, former, StandardCopyOption.ATOMIC_MOVE);
             }
             Files.move(part, saved, StandardCopyOption.ATOMIC_MOVE);
+            try (var parent = FileChannel.open(saved.toAbsolutePath().resolveSibling("."))) {
+                parent.force(true);
+            }
             delete(former);
             if (isComplete) {
                 kvctl.println("Backup saved at " + saved);
@@ -102,12 +110,31 @@ final class ClusterBackup {
         if (download(keyspace.name(), Backups.Source.CURRENT, everywhere, file).isEmpty()) {
             return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
         }
-        boolean isSaved =
-                download(keyspace.name(), Backups.Source.ANY, everywhere, file).isEmpty();
+        boolean isSaved = download(keyspace.name(), Backups.Source.ANY, latestFirst(keyspace.name(), everywhere), file)
+                .isEmpty();
         errors.println("WARNING: " + keyspace.name()
                 + (isSaved ? " is stale, and may lack acknowledged writes: " : " was not saved: ")
                 + Escapes.of(reason));
         return isSaved ? keyspace.savedIn(directory, BackupCatalog.State.STALE) : keyspace;
+    }
+
+    /** The endpoints at which a replica answers, in the order of their logs. */
+    private List<Endpoint> latestFirst(String keyspace, List<Endpoint> candidates) {
+        var logs = new LinkedHashMap<Endpoint, Backups.Log>();
+        for (Endpoint endpoint : candidates) {
+            try (var direct = kvctl.connectToFirstKeyspace(List.of(endpoint))) {
+                logs.put(endpoint, direct.backups().log(endpoint, keyspace, 0));
+            } catch (KvException noReplica) {
+                // It has nothing to save.
+            }
+        }
+        var order = Comparator.comparingLong(Backups.Log::appliedIndex)
+                .thenComparingLong(Backups.Log::term)
+                .thenComparingLong(Backups.Log::lastIndex);
+        return logs.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(order.reversed()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     private Stream<Endpoint> memberEndpoints() {
@@ -124,7 +151,7 @@ final class ClusterBackup {
     /** Returns why the first of these endpoints failed, or nothing if one has sent the snapshot. */
     private String download(String keyspace, Backups.Source source, List<Endpoint> candidates, Path file)
             throws IOException {
-        String reason = "";
+        String reason = candidates.isEmpty() ? "no replica answers" : "";
         for (Endpoint endpoint : List.copyOf(candidates)) {
             try (var other =
                     client.endpoints().contains(endpoint) ? null : kvctl.connectToFirstKeyspace(List.of(endpoint))) {

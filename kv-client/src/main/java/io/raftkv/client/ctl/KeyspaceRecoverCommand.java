@@ -43,6 +43,12 @@ final class KeyspaceRecoverCommand implements Callable<Integer> {
     @Option(names = "--confirm", paramLabel = "NAME", description = "The name once more.")
     private @Nullable String confirmed;
 
+    @Option(
+            names = "--give-up-damaged",
+            description = "Go on even if a machine has a replica that cannot run. Its data is deleted, so"
+                    + " first compare it with 'kvutl recover --dry-run'.")
+    private boolean givesUpDamaged;
+
     @Mixin
     private RestoreFlags flags = new RestoreFlags();
 
@@ -96,6 +102,15 @@ final class KeyspaceRecoverCommand implements Callable<Integer> {
             boolean isUp = status.machines().stream()
                     .anyMatch(each ->
                             each.id() == replica.machineId() && each.health().equals("up"));
+            String lost = "the replica on " + replica.machine() + " is lost, because ";
+            if (isUp
+                    && !givesUpDamaged
+                    && status.keyspaces().getFirst().notes().stream()
+                            .anyMatch(note -> note.startsWith(lost) && !note.equals(lost + "its data is missing"))) {
+                throw new LostException("the replica on " + replica.machine()
+                        + " cannot run, but may have the latest writes; save it with"
+                        + " 'kvutl recover --save' there and restore that, or add --give-up-damaged");
+            }
             if (isUp && !Set.of("lost", "planned").contains(replica.state())) {
                 var own = members.stream()
                         .filter(each -> each.id() == replica.machineId())
@@ -135,11 +150,13 @@ final class KeyspaceRecoverCommand implements Callable<Integer> {
                         "no running replica of " + name + " has data. Restore it with 'kvctl keyspace restore';"
                                 + " 'kvutl recover --save' reads the disk of a machine that cannot start"));
         long committed = furthest.log().appliedIndex();
-        long term = committed == 0 ? 0 : log(furthest.endpoint(), committed).term();
+        // If a snapshot has replaced the committed entry, the next one proves as much (P 5.3). Without either, no other
+        // log counts.
+        long probe = committed == 0 || log(furthest.endpoint(), committed).term() == 0 ? committed + 1 : committed;
+        long term = log(furthest.endpoint(), probe).term();
         return survivors.stream()
                 .filter(each -> each.log().appliedIndex() == committed
-                        || (each.log().lastIndex() >= committed
-                                && (term == 0 || log(each.endpoint(), committed).term() == term)))
+                        || (term != 0 && log(each.endpoint(), probe).term() == term))
                 .max(Comparator.<Survivor>comparingLong(each -> each.log().term())
                         .thenComparingLong(each -> each.log().lastIndex()))
                 .orElse(furthest);

@@ -192,7 +192,7 @@ public final class Authentication implements ServerInterceptor {
     }
 
     /**
-     * A call that is checked again when its request is complete, because a client can delay that as long as it likes. A
+     * A call that is checked again with each request and after the last one, because a client can delay that as long as it likes. A
      * call that only reads is also checked before each response, so the permissions are at least as new as the data.
      */
     private final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
@@ -208,6 +208,13 @@ public final class Authentication implements ServerInterceptor {
 
         ServerCall.Listener<Q> guard(ServerCall.Listener<Q> service) {
             return new SimpleForwardingServerCallListener<>(service) {
+                @Override
+                public void onMessage(Q request) {
+                    if (passes()) {
+                        super.onMessage(request);
+                    }
+                }
+
                 @Override
                 public void onHalfClose() {
                     if (passes()) {

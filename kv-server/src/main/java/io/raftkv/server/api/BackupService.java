@@ -9,7 +9,8 @@ import io.raftkv.client.proto.raftkv.LogRequest;
 import io.raftkv.client.proto.raftkv.LogResponse;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.auth.AuthCopy;
-import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The service {@code raftkv.Backup} of one replica. Its callers must be checked against the users of the first keyspace. */
@@ -33,13 +34,12 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
 
     @Override
     public void snapshot(BackupRequest request, StreamObserver<SnapshotResponse> observer) {
-        if (node.status().lastLogIndex() == 0
-                || (firstUsers.isMissing() && node.status().leader() != 0)) {
+        if (node.status().lastLogIndex() == 0) {
             observer.onError(Status.UNAVAILABLE
-                    .withDescription("this replica has not received its data or users yet; try again")
+                    .withDescription("this replica has not received any data yet")
                     .asRuntimeException());
         } else {
-            maintenance.snapshot(request.getAllowStale(), observer);
+            maintenance.snapshot(request.getAllowStale(), firstUsers.isMissing(), observer);
         }
     }
 
@@ -48,7 +48,10 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
         var status = node.status();
         long index = request.getIndex() == 0 ? status.lastLogIndex() : request.getIndex();
         Answers.send(
-                node.readLog(Math.max(1, index), 0).completeOnTimeout(List.of(), PATIENCE_SECONDS, TimeUnit.SECONDS),
+                node.readLog(Math.max(1, index), 0)
+                        .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .exceptionallyCompose(late -> CompletableFuture.failedFuture(
+                                new CancellationException("the node has stopped, or its disk hangs"))),
                 entries -> LogResponse.newBuilder()
                         .setReplica(status.self())
                         .setLastIndex(status.lastLogIndex())

@@ -72,6 +72,7 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
         this.site = site;
         call.disableAutoRequest();
         call.setOnCancelHandler(() -> arrivals.add(End.CANCELLED));
+        call.setOnCloseHandler(() -> arrivals.add(End.CANCELLED));
         call.request(1);
     }
 

@@ -35,6 +35,7 @@ import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.upkeep.Alarms;
 import java.io.IOException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The implemented part of etcd's Maintenance service. Only Alarm and MoveLeader need a quorum. */
@@ -137,17 +138,29 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /** Sends a backup of this member's data in etcd's format, followed by its SHA-256 digest. Needs no quorum. */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
-        snapshot(/* allowsStale= */ true, observer);
+        snapshot(/* allowsStale= */ true, /* needsUsers= */ false, observer);
     }
 
-    /** Without a leader, the snapshot also has the entries that this member could not apply. */
-    void snapshot(boolean allowsStale, StreamObserver<SnapshotResponse> observer) {
+    /**
+     * Without a leader, the snapshot also has the entries that this member could not apply.
+     *
+     * @param needsUsers whether the keyspace must have copied those of the first one
+     */
+    void snapshot(boolean allowsStale, boolean needsUsers, StreamObserver<SnapshotResponse> observer) {
         var confirmed = node.read().thenApply(index -> SnapshotSender.Currency.CONFIRMED);
         snapshots.send(
                 (ServerCallStreamObserver<SnapshotResponse>) observer,
                 ResponseMemory.current(),
                 allowsStale ? confirmed.exceptionally(noMajority -> SnapshotSender.Currency.STALE) : confirmed,
-                this::wholeLog);
+                currency -> {
+                    var whole = currency == SnapshotSender.Currency.STALE ? wholeLog() : null;
+                    if (needsUsers
+                            && (whole == null ? store : whole.store()).auth().isInitial()) {
+                        Stream.ofNullable(whole).forEach(WholeLog::close);
+                        throw new IOException("the keyspace has not copied its users, and has never served a client");
+                    }
+                    return whole;
+                });
     }
 
     private @Nullable WholeLog wholeLog() throws IOException {

@@ -45,12 +45,12 @@ final class SnapshotSender {
         STALE
     }
 
-    /** Copies the store, and applies the rest of the log to it. */
+    /** May copy the store, and apply the rest of the log to it. */
     @FunctionalInterface
     interface Completion {
         /** Returns null if the store itself is all that can be sent. */
         @Nullable
-        WholeLog complete() throws IOException;
+        WholeLog complete(Currency currency) throws IOException;
     }
 
     private final MvccStore store;
@@ -92,14 +92,11 @@ final class SnapshotSender {
      * @param memory that of the call; it limits how many backups can be sent at the same time
      */
     void send(ServerCallStreamObserver<SnapshotResponse> call, ResponseMemory memory) {
-        send(call, memory, CompletableFuture.completedFuture(Currency.CONFIRMED), () -> null);
+        send(call, memory, CompletableFuture.completedFuture(Currency.CONFIRMED), currency -> null);
     }
 
     /**
-     * The same when {@code currency} is known. If that fails, so does the call.
-     *
-     * @param completion is used for a stale store
-     */
+     * The same when {@code currency} is known. If that fails, so does the call. */
     void send(
             ServerCallStreamObserver<SnapshotResponse> call,
             ResponseMemory memory,
@@ -128,7 +125,7 @@ final class SnapshotSender {
             ResponseMemory memory,
             Currency currency,
             Completion completion) {
-        try (WholeLog whole = currency == Currency.STALE ? completion.complete() : null) {
+        try (WholeLog whole = completion.complete(currency)) {
             write(whole == null ? store : whole.store(), stream, memory);
             call.onCompleted();
             if (currency == Currency.STALE) {

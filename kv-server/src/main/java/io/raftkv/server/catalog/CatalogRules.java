@@ -83,7 +83,7 @@ record CatalogRules(Catalog catalog) {
                         ? catalog
                         : catalog.withoutKeyspace(
                                 keyspace(restore.getReplaces()).group()));
-        Keyspace added = rest.add(restore.getAdd().getAdd(), restore.getCopiesAuth());
+        Keyspace added = rest.add(restore.getAdd().getAdd(), /* copiesAuth= */ false);
         require(
                 restore.getMachinesCount() >= 1 && restore.getMachinesCount() <= added.wantedReplicas(),
                 INVALID_ARGUMENT,

@@ -331,11 +331,14 @@ public final class KeyspaceAdmin {
         if (old == null) {
             requireMachines(layout, replicas);
         }
-        return new Decision(
-                change,
+        var steps = new ArrayList<>(
                 List.of(name + ": " + (old == null ? "add it" : "replace it") + " with the restored data on "
                         + layout.nameOf(self)
                         + (replicas == 1 ? "" : ", and copy that until it has " + replicas + " replicas")));
+        if (first.store().auth().isEnabled()) {
+            steps.add(name + ": it has only the users of the snapshot, and is open to everyone if that requires none");
+        }
+        return new Decision(change, steps);
     }
 
     /** Finds out whether a machine may go down now. */

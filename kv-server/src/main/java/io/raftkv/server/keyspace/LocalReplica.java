@@ -16,6 +16,7 @@ import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.CatalogChange.Report.Event;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class LocalReplica {
     private static final long FOUNDERS_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final String MISSING = "its data is missing";
+    private static final String DAMAGED = "its data is damaged or incomplete";
 
     private final Replica replica;
     private final FirstKeyspace first;
@@ -74,7 +76,7 @@ final class LocalReplica {
 
     /** Whether its successor on this machine would probably fail in the same way. */
     boolean hasFailed() {
-        return !trouble.isEmpty() && !trouble.equals(MISSING) && !trouble.equals(Assignment.NEVER_USED);
+        return !List.of("", MISSING, DAMAGED, Assignment.NEVER_USED).contains(trouble);
     }
 
     /**
@@ -105,7 +107,7 @@ final class LocalReplica {
             } else if (site.has(replica) || isAdopted(keyspace)) {
                 start(new Launch(keyspace, replica), now);
             } else if (isCurrent) { // otherwise it may just have been removed
-                suffer(keyspace, MISSING, now);
+                suffer(keyspace, site.list().contains(replica) ? DAMAGED : MISSING, now);
             }
         } catch (RuntimeException e) {
             suffer(keyspace, "it cannot start: " + reasonOf(e), now);
@@ -132,7 +134,7 @@ final class LocalReplica {
         }
         boolean mayElect = keyspace.isMajority(founder ->
                 !founder.isLost() && catalog.machine(founder.machine()).health() != Machine.Health.GONE);
-        if (mayElect || !attempts.mayBegin(now)) {
+        if (mayElect || !attempts.mayBegin(now) || !wouldBeginAgainWithoutThis(catalog)) {
             return;
         }
         if (!allUnderstand) {
@@ -155,6 +157,11 @@ final class LocalReplica {
         } catch (RuntimeException e) {
             suffer(keyspace, "it cannot be deleted: " + reasonOf(e), now);
         }
+    }
+
+    private boolean wouldBeginAgainWithoutThis(Catalog catalog) {
+        Catalog after = catalog.after(Changes.lost(replica.group(), replica.server(), Assignment.NEVER_USED));
+        return after.needsFounders(Objects.requireNonNull(after.keyspace(replica.group())));
     }
 
     /** The first leader asks for votes as soon as it starts, so it waits until enough founders can answer. */

@@ -24,10 +24,11 @@ record OkToStop(Layout layout, Configuration first, LongPredicate isCurrent, lon
     /** Sentences that say why it must keep running; none if it may go down. */
     List<String> obstacles() {
         var obstacles = new ArrayList<String>();
-        boolean cannotDoBetter = returns
+        // A cluster of one or two could otherwise never be restarted.
+        boolean mayPause = returns
                 && first.voters().size() < FAULT_TOLERANT_VOTERS
                 && first.voters().stream().allMatch(this::isCurrentOrThis);
-        if (first.isVoter(machine) && !cannotDoBetter && !first.isMajority(id -> id != machine && isCurrent.test(id))) {
+        if (first.isVoter(machine) && !mayPause && !first.isMajority(id -> id != machine && isCurrent.test(id))) {
             obstacles.add(Catalog.FIRST_NAME + ": "
                     + lack(first.voters().stream()
                             .filter(id -> !isCurrentOrThis(id))
@@ -67,10 +68,13 @@ record OkToStop(Layout layout, Configuration first, LongPredicate isCurrent, lon
                 .toList();
         boolean isComplete = keyspace.replicas().size()
                 >= Math.min(keyspace.wantedReplicas(), layout.members().size());
-        if (returns && ((absent.isEmpty() && isComplete) || !layout.hasMajority(keyspace))) {
+        // Waiting helps neither a keyspace that is just too small, nor one that serves nobody anyway.
+        boolean isTooSmall = absent.isEmpty() && isComplete;
+        boolean isDown = !layout.hasMajority(keyspace) && !isCurrent.test(here.server());
+        if (returns && (isTooSmall || isDown)) {
             return null;
         }
-        return lack(absent) + (absent.isEmpty() && isComplete ? "; drain the machine first" : "");
+        return lack(absent) + (isTooSmall ? "; drain the machine first" : "");
     }
 
     private String lack(List<Long> absent) {

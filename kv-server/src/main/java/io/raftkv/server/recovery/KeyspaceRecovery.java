@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the best surviving replica of each keyspace, applies its whole log, and saves the result. For one use. */
@@ -84,6 +85,10 @@ final class KeyspaceRecovery {
                         candidates.add(member.open(replica));
                     }
                 }
+                Keyspace listed = catalog.keyspace(group);
+                if (listed != null && listed.origin() != 0) {
+                    Stream.ofNullable(member.prepared(listed)).forEach(candidates::add);
+                }
             }
             candidates.stream()
                     .filter(each -> !each.damage().isEmpty())
@@ -102,17 +107,36 @@ final class KeyspaceRecovery {
         }
     }
 
-    /** A store without its log counts only if it has more than any log. */
+    /**
+     * A store has only committed entries, but does not know their terms. So a store whose own log is damaged wins over the best
+     * log if it has more entries, or if that log leads to other data.
+     */
     private static @Nullable StoredReplica best(List<StoredReplica> candidates) {
-        var logs = candidates.stream()
+        var withData = candidates.stream().filter(each -> each.lastIndex() > 0).toList();
+        var logs = withData.stream()
                 .map(StoredReplica::log)
                 .filter(Objects::nonNull)
                 .toList();
-        Survivor bestLog = logs.isEmpty() ? null : RecoverCluster.best(logs);
-        return candidates.stream()
-                .filter(each -> (each.log() == null || each.log() == bestLog) && each.lastIndex() > 0)
+        StoredReplica bareStore = withData.stream()
+                .filter(each -> each.log() == null)
                 .max(Comparator.comparingLong(StoredReplica::lastIndex))
                 .orElse(null);
+        if (logs.isEmpty()) {
+            return bareStore;
+        }
+        Survivor log = RecoverCluster.best(logs);
+        StoredReplica withLog = withData.stream()
+                .filter(each -> log.equals(each.log()))
+                .findFirst()
+                .orElseThrow();
+        if (bareStore == null || bareStore.lastIndex() <= log.lastCommitted().index()) {
+            return withLog;
+        }
+        log.applyUpTo(bareStore.lastIndex(), index -> {});
+        return withLog.lastIndex() >= bareStore.lastIndex()
+                        && withLog.fingerprint().equals(bareStore.fingerprint())
+                ? withLog
+                : bareStore;
     }
 
     private BackupCatalog.Entry recover(
@@ -151,12 +175,13 @@ final class KeyspaceRecovery {
         if (backup == null) {
             return entry;
         }
+        if (listed != null && listed.copiesAuth() && best.store().auth().isInitial()) {
+            report.accept(
+                    name + ": NOT RECOVERED, it has not copied its users, and would be open to everyone; add it again");
+            return entry;
+        }
         save(name, best, entry.fileIn(backup));
-        boolean copiesAuth =
-                listed != null && listed.copiesAuth() && best.store().auth().isInitial();
-        return new BackupCatalog.Entry(
-                        name, entry.replicas(), entry.quotaBytes(), entry.rate(), copiesAuth, entry.state(), "")
-                .savedIn(backup, BackupCatalog.State.STALE);
+        return entry.savedIn(backup, BackupCatalog.State.STALE);
     }
 
     /** The file names the old cluster as its voter, so that the new cluster's id, which is derived from it, differs from that. */

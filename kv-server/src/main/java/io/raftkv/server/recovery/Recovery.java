@@ -50,7 +50,10 @@ public record Recovery(List<Path> survivors, Consumer<String> report, Consumer<S
         } catch (IOException e) {
             throw new BackupException(backup + " cannot be read: " + FileTrouble.reason(e), e);
         }
-        recover(backup, backup);
+        if (recover(backup, backup).keyspaces().stream()
+                .allMatch(each -> each.state() == BackupCatalog.State.MISSING)) {
+            throw new BackupException("no keyspace has a surviving replica with data; restore a backup");
+        }
     }
 
     /** Writes the data directory of a member of the new cluster, as if {@code target} had the survivors as its source. */

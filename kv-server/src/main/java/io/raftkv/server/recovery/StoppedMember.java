@@ -8,6 +8,7 @@ import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.StoreState;
@@ -197,8 +198,24 @@ public final class StoppedMember implements AutoCloseable {
                 damage);
         return opened.damage().isEmpty() && !(hasStore && logs.has(replica))
                 ? new StoredReplica(
-                        original, opened.server(), opened.store(), opened.log(), "it is incomplete", opened.release())
+                        original,
+                        opened.server(),
+                        opened.store(),
+                        opened.log(),
+                        "it is incomplete, or was given up because of damage",
+                        opened.release())
                 : opened;
+    }
+
+    /** The store that waited for a keyspace which was being restored; null if this member does not have it. */
+    @Nullable
+    StoredReplica prepared(Keyspace keyspace) {
+        if (stores == null || !stores.ids().contains(keyspace.origin())) {
+            return null;
+        }
+        var data = stores.store(keyspace.origin());
+        return new StoredReplica(
+                original, keyspace.founders().firstKey(), new MvccStore(data, WITHOUT_CACHES), null, "", data::close);
     }
 
     /** Without its store, a log that begins with its first entry still has everything. */

@@ -1,8 +1,10 @@
 package io.raftkv.server.recovery;
 
 import io.raftkv.raft.node.Survivor;
+import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.state.MvccStore;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,15 @@ public record StoredReplica(
     /** The index of the last entry that can be recovered. */
     long lastIndex() {
         return log == null ? store.state().appliedIndex() : log.lastEntry().index();
+    }
+
+    /** Equal for stores with the same keys and history, leases and users. Reads the entire store. */
+    List<?> fingerprint() {
+        try {
+            return List.of(store.hash(0), store.leases(), store.auth().changedAt());
+        } catch (KvException impossible) {
+            throw new IllegalStateException("the current revision can always be read", impossible);
+        }
     }
 
     @Override

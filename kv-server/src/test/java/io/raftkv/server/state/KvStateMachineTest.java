@@ -230,7 +230,7 @@ class KvStateMachineTest {
     @Test
     void laterFormatOfTheStoreIsRefusedByNameAndNotTakenForDamage() {
         byte[] later = new StoreState(2, -1, 9).encode();
-        later[later.length - 1] = 9;
+        later[later.length - 1] = 10;
         receiveState(later, 9);
         isRefusedAsLater(() -> machine.install(9));
         assertThat(machine.appliedIndex()).isZero();
@@ -248,7 +248,7 @@ class KvStateMachineTest {
                 .isNotInstanceOf(DamagedStoreException.class)
                 .hasMessageContaining("directory store")
                 .hasMessageContaining(
-                        "has format version 9, but this release knows only versions up to 8: start the release");
+                        "has format version 10, but this release knows only versions up to 9: start the release");
     }
 
     @Test

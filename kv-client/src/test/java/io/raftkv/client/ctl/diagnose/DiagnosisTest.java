@@ -58,7 +58,7 @@ class DiagnosisTest {
         c.leader = 0;
 
         assertThat(problems()).containsExactly(Problem.NO_MAJORITY, Problem.MEMBER_DOWN, Problem.MEMBER_DOWN);
-        assertThat(findings().getFirst().remedy()).contains("--endpoints=c:2379 snapshot save");
+        assertThat(findings().getFirst().remedy()).contains("kvutl recover", "restart only c (", "--force-new-cluster");
     }
 
     @Test

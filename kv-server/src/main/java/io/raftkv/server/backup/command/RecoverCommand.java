@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -54,6 +55,13 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws BackupException {
+        if (backup != null
+                && spec.commandLine().getParseResult().matchedOptions().stream()
+                        .anyMatch(option -> !List.of("--save", "--dry-run").contains(option.longestName()))) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "with --save, give the flags for the new members to 'snapshot restore' instead");
+        }
         var recovery =
                 new Recovery(directories, out::println, spec.commandLine().getErr()::println);
         if (isDryRun) {

@@ -98,8 +98,7 @@ public record Restore(
                 if (digestPolicy == DigestPolicy.REQUIRED) {
                     requireListed(source, each, digest);
                 }
-                data.append(List.of(
-                        each.name(), each.replicas(), each.quotaBytes(), each.rate(), each.copiesAuth(), digest));
+                data.append(List.of(each.name(), each.replicas(), each.quotaBytes(), each.rate(), digest));
             }
         }
         return write(first.fileIn(source), listed, data.toString());
@@ -197,8 +196,7 @@ public record Restore(
                 continue;
             }
             var founders = machines.subList(0, Math.clamp(each.replicas(), 1, machines.size()));
-            var change = Changes.restore(each.name(), each.replicas(), each.quotaBytes(), each.rate(), founders)
-                    .setCopiesAuth(each.copiesAuth());
+            var change = Changes.restore(each.name(), each.replicas(), each.quotaBytes(), each.rate(), founders);
             try {
                 catalog = catalog.after(
                         CatalogChange.newBuilder().setRestore(change).build());
