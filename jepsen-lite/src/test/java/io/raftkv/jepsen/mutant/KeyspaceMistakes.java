@@ -37,15 +37,15 @@ final class KeyspaceMistakes {
                     "recovery gives each replica the journal's entries of all keyspaces",
                     trial("power-loss-all"),
                     5,
-                    ofCore(
-                            "host.ReplicaDirectories",
-                            "recover(its.getKey(), its.getValue());",
-                            "recover(its.getKey(), batches);")),
+                    ofCore("host.ReplicaDirectories", "recover(replica, its.getValue())", "recover(replica, batches)")),
             Mutant.of(
                     "a replica that has lost its data starts empty",
                     trial("lose-replica"),
                     3,
-                    ofServer("keyspace.LocalReplica", "suffer(keyspace, MISSING, now);", "site.create(replica);")),
+                    ofServer(
+                            "keyspace.LocalReplica",
+                            "suffer(keyspace, site.list().contains(replica) ? DAMAGED : MISSING, now);",
+                            "site.create(replica);")),
             Mutant.of(
                     "a move removes the old voter before the new one votes",
                     trial("drain"),

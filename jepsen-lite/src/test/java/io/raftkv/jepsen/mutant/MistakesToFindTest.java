@@ -1,8 +1,8 @@
 package io.raftkv.jepsen.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.raftkv.raft.mistake.Replacement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,9 +16,10 @@ class MistakesToFindTest {
                 .flatMap(List::stream)
                 .flatMap(mutant -> mutant.mistake().stream())
                 .toList();
-        for (Replacement change : changes) {
+        assertThat(changes).allSatisfy(change -> {
             String source = change.source(Path.of(".."));
-            assertThat(change.applyTo(source)).isNotEqualTo(source);
-        }
+            assertThatCode(() -> assertThat(change.applyTo(source)).isNotEqualTo(source))
+                    .doesNotThrowAnyException();
+        });
     }
 }

@@ -192,8 +192,9 @@ public final class Authentication implements ServerInterceptor {
     }
 
     /**
-     * A call that is checked again with each request and after the last one, because a client can delay that as long as it likes. A
-     * call that only reads is also checked before each response, so the permissions are at least as new as the data.
+     * A call that is checked again with each request and after the last one, because a client can delay them as long as
+     * it likes. A call that only reads is also checked before each response, so the permissions are at least as new as the
+     * data.
      */
     private final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final CallRights rights;
