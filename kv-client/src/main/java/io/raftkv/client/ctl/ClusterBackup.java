@@ -46,7 +46,11 @@ final class ClusterBackup {
      */
     boolean saveAs(Path target) throws IOException {
         if (Files.exists(target) && !isBackup(target)) {
-            throw new FileSystemException(target.toString(), null, "it exists, and is not a backup with all keyspaces");
+            throw new FileSystemException(
+                    target.toString(),
+                    null,
+                    "it exists, and is not a backup with all keyspaces, which has only " + BackupCatalog.FILE
+                            + " and files NAME.db; choose another name");
         }
         Path part = sibling(target, ".part");
         delete(part);

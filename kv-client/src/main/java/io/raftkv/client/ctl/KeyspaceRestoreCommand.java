@@ -74,7 +74,7 @@ final class KeyspaceRestoreCommand implements Callable<Integer> {
         if (Files.isDirectory(file)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    file + " is a directory; name a snapshot in it, such as " + file.resolve(name + ".db"));
+                    file + " is a directory; name a snapshot in it, such as " + file.resolve("KEYSPACE.db"));
         }
         var existing = replaced == null ? Backups.Existing.KEEP : Backups.Existing.REPLACE;
         try (var client = kvctl.connectToFirstKeyspace()) {

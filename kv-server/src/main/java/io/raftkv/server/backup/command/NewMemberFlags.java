@@ -43,7 +43,8 @@ final class NewMemberFlags {
             names = "--initial-cluster-token",
             paramLabel = "TOKEN",
             defaultValue = "etcd-cluster",
-            description = "Distinguishes clusters with the same members. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Distinguishes clusters with the same members. Choose a new one if you restore a backup again, or the members of the earlier attempt could join this one. Default: ${DEFAULT-VALUE}")
     private String token = "";
 
     @Option(
