@@ -151,7 +151,8 @@ class Cluster:
         self.call(member, keyspace, "/v3/kv/put", {"key": encode(key.encode()), "value": encode(value)})
 
     def keyspaces(self) -> list[Any]:
-        return list(json.loads(self.kvctl("keyspace", "list", "-w", "json")).get("keyspaces", []))
+        lines = self.kvctl("keyspace", "list", "-w", "json").splitlines()  # Without a majority, there is a warning, too.
+        return list(json.loads(next(line for line in lines if line.startswith("{"))).get("keyspaces", []))
 
     def id_of(self, member: int) -> str:
         return next(line.split(", ")[0] for line in self.kvctl("member", "list").splitlines() if f", n{member}, " in line)

@@ -118,9 +118,9 @@ class Procedures:
         """Only the disk of n1 survives, with all that was acknowledged. Returns the keyspaces that it does not have."""
         self.save()
         self.client.check("the writes since the backup")
+        self.cluster.lose([2, 3])  # First, because replicas move as long as there is a majority.
         elsewhere = [name for name, machines in self.placement().items() if 1 not in machines]
-        self.cluster.stop(self.cluster.members)
-        self.cluster.lose([2, 3])
+        self.cluster.stop([1])
         return elsewhere
 
     def fill_the_disk(self) -> None:
