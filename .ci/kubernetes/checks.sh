@@ -28,6 +28,9 @@ rendered="$(helm template kv "$chart" --set monitoring.prometheusOperator=true -
 [[ "$rendered" == *'job="raft-kv/kv"'* && "$rendered" != *'job=~'* ]] || fail "the rules are not limited to their release"
 [[ "$(helm template kv "$chart" --set 'flags.audit-log-keys={/a/,/b/}')" == *'--audit-log-keys=/a/,/b/"'* ]] ||
   fail "a list in flags is not joined with commas"
+rendered="$(helm template kv "$chart" --set 'heap=2g,flags.keyspace-urls={a=http://0.0.0.0:2479,b=http://0.0.0.0:2579}')"
+[[ "$rendered" == *'memory: 4352Mi'* ]] || fail "the request for memory does not follow the heap"
+[[ "$(grep -c 'port: 2579' <<<"$rendered")" == 3 ]] || fail "a keyspace's port is not in both services and the network policy"
 for wrong in replica=5 flags.a.b=c heap=1Gi tls.secret=a backup.restore=a.db tls.serverSecret=s,backup.claimName=b; do
   ! helm template kv "$chart" --set $wrong >/dev/null 2>&1 || fail "the chart accepts $wrong"
 done

@@ -8,16 +8,17 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Further flags of the server, without leading dashes. The items of a list are joined with commas.
+# Further flags of the server, without leading dashes. The items of a list are joined with commas. The ports of
+# keyspace-urls are added to the services and to the network policy.
 flags:
   auto-compaction-retention: 8
 
-# The maximum size of the Java heap. The memory of a pod should be at least 768 MiB more.
+# The maximum size of the Java heap. Unless you set a request or a limit for memory, a pod requests twice the heap, because the
+# network's buffers may grow as large, and 256 MiB more.
 heap: 512m
 resources:
   requests:
     cpu: 500m
-    memory: 1280Mi
 
 # The volume of each member. Kubernetes does not allow changes after the installation.
 storage:

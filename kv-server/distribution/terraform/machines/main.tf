@@ -62,12 +62,8 @@ locals {
       ] : [],
     ) : "${line}\n"])
   }) }
-}
 
-output "user_data" {
-  description = "The configuration for cloud-init, by the name of the member. It contains the private keys."
-  sensitive   = true
-  value = { for name, files in local.files : name => "#cloud-config\n${yamlencode({
+  user_data = { for name, files in local.files : name => "#cloud-config\n${yamlencode({
     package_update = true
     packages       = ["openjdk-21-jre-headless", "curl"]
     write_files = concat(
@@ -83,6 +79,36 @@ output "user_data" {
     )
     runcmd = [["/root/install-raft-kv", var.archive.url, var.archive.sha256]]
   })}" }
+
+  compressed = { for name, text in local.user_data : name => base64gzip(text) }
+
+  # Sizes are no secret.
+  bytes            = nonsensitive(sensitive(max(0, [for text in values(local.user_data) : length(text)]...)))
+  compressed_bytes = nonsensitive(sensitive(max(0, [for text in values(local.compressed) : length(text) / 4 * 3]...)))
+}
+
+# A warning, because other clouds accept more.
+check "user_data_fits_ec2" {
+  assert {
+    condition = local.bytes <= 16384
+    error_message = format(
+      "user_data has %d bytes, and EC2 accepts 16,384. %s", local.bytes, local.compressed_bytes <= 16384
+      ? "There, use the output user_data_base64, which has ${local.compressed_bytes}."
+      : "Compressed it still has ${local.compressed_bytes}; there, use smaller keys, such as ECDSA P-256."
+    )
+  }
+}
+
+output "user_data_base64" {
+  description = "user_data, compressed with gzip and encoded, for the argument of that name of aws_instance."
+  sensitive   = true
+  value       = local.compressed
+}
+
+output "user_data" {
+  description = "The configuration for cloud-init, by the name of the member. It contains the private keys."
+  sensitive   = true
+  value       = local.user_data
 
   # With fewer, a machine that loses its disk could form a second cluster beside members that were added later.
   precondition {

@@ -56,3 +56,23 @@ securityContext:
 - --peer-tls-dir=/tls/peer
 {{- end }}
 {{- end }}
+
+{{/* The resources of a member, with a request for memory that follows the heap. */}}
+{{- define "raft-kv.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) }}
+{{- $requests := $resources.requests | default dict }}
+{{- if not (or $requests.memory ($resources.limits | default dict).memory) }}
+{{- $heap := mul (regexFind "[0-9]+" .Values.heap | atoi) (ternary 1024 1 (hasSuffix "g" (lower .Values.heap))) }}
+{{- $_ := set $resources "requests" (set $requests "memory" (printf "%dMi" (add (mul 2 $heap) 256))) }}
+{{- end }}
+{{- toYaml $resources }}
+{{- end }}
+
+{{/* The ports in the flag keyspace-urls, separated by spaces. */}}
+{{- define "raft-kv.keyspacePorts" -}}
+{{- $ports := list }}
+{{- range splitList "," (join "," (get (.Values.flags | default dict) "keyspace-urls")) }}
+{{- $ports = append $ports (regexFind ":[0-9]+/?$" (trim .) | trimAll ":/") }}
+{{- end }}
+{{- compact $ports | uniq | join " " }}
+{{- end }}

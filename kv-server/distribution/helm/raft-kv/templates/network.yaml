@@ -1,3 +1,4 @@
+{{- $keyspacePorts := include "raft-kv.keyspacePorts" . | splitList " " | compact -}}
 # For clients: the members that are ready.
 apiVersion: v1
 kind: Service
@@ -6,6 +7,9 @@ spec:
   selector: {{- include "raft-kv.members" . | nindent 4 }}
   ports:
     - { name: client, port: 2379, targetPort: client }
+    {{- range $keyspacePorts }}
+    - { name: keyspace-{{ . }}, port: {{ . }} }
+    {{- end }}
 ---
 # Gives each pod a name. Members must find each other before they can be ready.
 apiVersion: v1
@@ -17,6 +21,9 @@ spec:
   selector: {{- include "raft-kv.members" . | nindent 4 }}
   ports:
     - { name: client, port: 2379, targetPort: client }
+    {{- range $keyspacePorts }}
+    - { name: keyspace-{{ . }}, port: {{ . }} }
+    {{- end }}
     - { name: peer, port: 2380, targetPort: peer }
 {{- if .Values.networkPolicy }}
 ---
@@ -31,6 +38,9 @@ spec:
     - ports:
         - port: 2379
         - port: 2381
+        {{- range $keyspacePorts }}
+        - port: {{ . }}
+        {{- end }}
     - ports:
         - port: 2380
       from:

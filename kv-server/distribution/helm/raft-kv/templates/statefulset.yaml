@@ -60,7 +60,7 @@ spec:
             - --initial-cluster-token={{ $name }}.{{ $.Release.Namespace }}
             - --bump-revision=1000000000
             - --mark-compacted
-          resources: {{- toYaml $.Values.resources | nindent 12 }}
+          resources: {{- include "raft-kv.resources" $ | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: backup, mountPath: /backup, readOnly: true }
@@ -134,7 +134,7 @@ spec:
             preStop:
               exec:
                 command: {{- include "raft-kv.shrink" . | nindent 18 }}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+          resources: {{- include "raft-kv.resources" . | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - { name: data, mountPath: /data }
