@@ -128,11 +128,12 @@
         <targetPath>io/raftkv/raft/playback</targetPath>
       </resource>
       <resource>
-        <directory>src/main/java/io/raftkv/raft/core</directory>
-        <targetPath>io/raftkv/raft/playback/core</targetPath>
-        <excludes>
-          <exclude>README.md</exclude>
-        </excludes>
+        <!-- Not the core's own directory, which an IDE would then no longer compile. -->
+        <directory>src/main/java</directory>
+        <targetPath>io/raftkv/raft/playback/source</targetPath>
+        <includes>
+          <include>io/raftkv/raft/core/*.java</include>
+        </includes>
       </resource>
     </resources>
     <plugins>

@@ -402,6 +402,21 @@ jobs:
       # Twelve broken clusters, of which kvctl diagnose must name the cause in its first line; and a large undo.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/diagnose
 
+  laptops:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: |
+            21.0.2
+            25
+      - run: sudo apt-get update && sudo apt-get install -y busybox
+      - run: sudo env "PATH=$PATH" .ci/laptops "$JAVA_HOME_21_X64" "$JAVA_HOME_25_X64"
+      - run: mvn -B -ntp package -Dmaven.test.skip=true && JAVA_HOME="$JAVA_HOME_21_X64" kv-server/distribution/image
+
   consumers:
     runs-on: ubuntu-latest
     timeout-minutes: 30

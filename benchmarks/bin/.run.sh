@@ -1,9 +1,13 @@
-# To be sourced. Builds the benchmarks if a source is newer, and sets `run`, the command that runs a class.
+# shellcheck shell=sh disable=SC2154
+# To be sourced. Builds the benchmarks if a source is newer.
 
-here="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)"
-source "$here/../../kv-client/bin/.find-jdk.sh"
-source "$here/../../kv-client/bin/.find-build.sh"
+# shellcheck source=raft-core/launcher/start.sh
+. "$(dirname -- "$self")/../../raft-core/launcher/start.sh"
 raftkv_find_build benchmarks raft-core kv-client kv-server jepsen-lite || exit 1
 
-run=("$java" -Xmx2g --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions
-  --sun-misc-unsafe-memory-access=allow "-Draftkv.benchmark.dir=$(readlink -f "$target")" -cp "$class_path")
+# RAFTKV_JAVA_OPTS is meant for the servers that are measured.
+java_options=''
+
+raftkv_exec_benchmark() { # CLASS ARGUMENT...
+  raftkv_exec -Xmx2g "-Draftkv.benchmark.dir=$(cd -P "$target" && pwd)" -- "$@"
+}

@@ -1,11 +1,24 @@
-# To be sourced. Builds the server if necessary, and sets `run`, the command that runs one of its classes.
+# shellcheck shell=sh disable=SC2154
+# To be sourced. Builds the server if necessary, and defines raftkv_exec_server, which runs one of its classes.
 
-here="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)"
-source "$here/../../kv-client/bin/.find-jdk.sh"
-source "$here/../../kv-client/bin/.use-utf8.sh"
-source "$here/../../kv-client/bin/.find-build.sh"
+# shellcheck source=raft-core/launcher/start.sh
+. "$(dirname -- "$self")/../../raft-core/launcher/start.sh"
 raftkv_find_build kv-server raft-core kv-client || exit 2
-source "$here/../../kv-client/bin/.find-cache.sh"
+raftkv_find_cache
+
+export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+# RocksDB would start a shell to find this out.
+if [ -z "${ROCKSDB_MUSL_LIBC:-}" ]; then
+  export ROCKSDB_MUSL_LIBC=false
+  for linker in /lib/ld-musl-*; do
+    [ ! -e "$linker" ] || ROCKSDB_MUSL_LIBC=true
+  done
+fi
+
+native=''
+if [ -n "$cache" ] && raftkv_allows_code "$cache"; then
+  native=$cache/native
+fi
 
 # The purpose of the flags:
 #   G1GC                   removes old objects before the heap has grown to its limit, unlike the serial collector: a loaded
@@ -13,7 +26,8 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #   Xms, Xmn, ReservedCodeCacheSize, MALLOC_ARENA_MAX
 #                          limit an idle server to less than 200 MiB, so that three of them fit on a small machine; a young
 #                          generation of 32 MiB keeps collections rare and short under load
-#   TrimNativeHeapInterval returns what RocksDB and the compilers have freed to the operating system
+#   TrimNativeHeapInterval returns what RocksDB and the compilers have freed to the operating system; experimental in early
+#                          updates of JDK 21
 #   ExplicitGCInvokesConcurrent
 #                          lets a server that has become idle shrink its heap without a long pause (HeapReturn)
 #   Xss                    allows each thread to parse the most deeply nested transaction, which needs a quarter of this
@@ -23,6 +37,7 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #   leakDetection          would record a stack trace for one buffer in 128, which is useful only for developers
 #   ExitOnOutOfMemoryError stops a server without memory, which could otherwise keep running in part; its peers continue
 #   native-dir             keeps RocksDB's library unpacked, which saves a quarter of a second of processor time
+#   native.workdir         lets Netty load its library for epoll even if /tmp is read-only or mounted noexec
 #   practice-reads         lets a server without clients prepare for the first ones
 #   LoopOptsCount to InlineSmallCode
 #                          spare the optimizing compiler 40 % of its work, with which it competes with the first clients. Its
@@ -33,73 +48,49 @@ source "$here/../../kv-client/bin/.find-cache.sh"
 #   G1UseConcRefinement, AsyncDeflationInterval
 #                          stop two threads of the JVM from waking 16 times a second in an idle server. The work of the first one
 #                          moves into the pauses of the collector
+#   AOTAdapterCaching, AOTStubCaching
+#                          would put machine code for this processor into the archive, which an image carries to others
 #   Xlog                   sends the JVM's warnings to the log, except those about its class archive
-export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
-# RocksDB would start a shell to find this out.
-if [[ -z "${ROCKSDB_MUSL_LIBC:-}" ]]; then
-  export ROCKSDB_MUSL_LIBC=false
-  if compgen -G "/lib/ld-musl-*" >/dev/null; then ROCKSDB_MUSL_LIBC=true; fi
-fi
-jvm_flags=(
-  -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:ReservedCodeCacheSize=64m
-  -XX:+ExplicitGCInvokesConcurrent
-  -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled "-Draftkv.native-dir=${cache:+$cache/native}"
-  -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200
-  -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000
-  -XX:+UnlockDiagnosticVMOptions -XX:-G1UseConcRefinement -XX:AsyncDeflationInterval=10000
-  -Draftkv.practice-reads=800
-  -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr'
-  --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow
-)
-
-# Huge pages are meant for a server with many keyspaces, which uses much of its heap in turn. They cost an idle server about
-# 10 MiB. Only where Linux offers them on request: elsewhere they are used anyway, or the JVM would warn.
-if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
-  jvm_flags+=(-XX:+UseTransparentHugePages)
-fi
+raftkv_exec_with_flags() {
+  # Huge pages are meant for a server with many keyspaces, which uses much of its heap in turn. They cost an idle server about
+  # 10 MiB. Only where Linux offers them on request: elsewhere they are used anyway, or the JVM would warn.
+  if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+    set -- -XX:+UseTransparentHugePages "$@"
+  fi
+  if [ "$java_version" -ge 25 ]; then
+    set -- -XX:-AOTAdapterCaching -XX:-AOTStubCaching '-Xlog:aot*=off:stderr' "$@"
+  fi
+  raftkv_exec -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
+    -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:ReservedCodeCacheSize=64m -XX:+ExplicitGCInvokesConcurrent \
+    -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled \
+    "-Draftkv.native-dir=$native" ${native:+"-Dio.netty.native.workdir=$native"} -Draftkv.practice-reads=800 \
+    -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200 \
+    -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000 \
+    -XX:-G1UseConcRefinement -XX:AsyncDeflationInterval=10000 \
+    -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr' "$@"
+}
 
 # Archives loaded classes for the next start, which saves half of the processor time and 25 MiB. JDK 25 and later also
 # archive linked classes, and how methods are used under load. The JVM can then optimize a method without profiling it again,
 # which gives a new cluster 1.5 times as many first puts.
-if [[ "$(raftkv_java_version "$java")" -ge 25 ]]; then
-  archive="$cache/kv-server.aot"
-  make_flag=-XX:AOTCacheOutput
-  use_flag=-XX:AOTCache
-  load_seconds=6
-  jvm_flags+=('-Xlog:aot*=off:stderr')
+if [ "$java_version" -ge 25 ]; then
+  archive=kv-server.aot make_flag=-XX:AOTCacheOutput use_flag=-XX:AOTCache load_seconds=6
 else
-  archive="$cache/kv-server.jsa"
-  make_flag=-XX:ArchiveClassesAtExit
-  use_flag=-XX:SharedArchiveFile
-  load_seconds=0
+  archive=kv-server.jsa make_flag=-XX:ArchiveClassesAtExit use_flag=-XX:SharedArchiveFile load_seconds=0
 fi
 
-# Creates the archive in a temporary file and moves it, because servers that run may be using the former one.
-make_archive() {
-  local scratch
-  scratch="$(mktemp -d)"
-  echo "${0##*/}: preparing for the first start, which takes about $((load_seconds + 9)) s" >&2
-  "$java" "${jvm_flags[@]}" "$make_flag=$archive.$$" -cp "$class_path" \
-    io.raftkv.server.rehearsal.Rehearsal "$scratch" "${load_seconds}000" >/dev/null 2>&1 || true
-  if [[ -e "$archive.$$" ]]; then
-    mv "$archive.$$" "$archive"
+train() (
+  raftkv_say "preparing for the first start, which takes about $((load_seconds + 9)) s" 2>&3
+  scratch=$(mktemp -d || mktemp -d "$cache/training.XXXXXX") || exit
+  trap 'rm -rf "$scratch"' EXIT
+  java_options='' raftkv_print_arguments=''
+  (raftkv_exec_with_flags "$make_flag=$1" -- io.raftkv.server.rehearsal.Rehearsal "$scratch" "${load_seconds}000")
+)
+raftkv_provide_archive "$archive" train
+
+raftkv_exec_server() { # FLAG... -- CLASS ARGUMENT...
+  if [ -n "$cache" ] && [ -e "$cache/$archive" ]; then
+    set -- "$use_flag=$cache/$archive" "$@"
   fi
-  rm -rf "$scratch"
+  raftkv_exec_with_flags "$@"
 }
-
-# Without a directory that keeps it, no archive is created, and each server unpacks RocksDB's library for itself.
-if [[ -n "$cache" ]] && raftkv_is_outdated_archive "$archive"; then
-  # Servers that start at the same time wait for the first one.
-  (
-    flock 9 2>/dev/null || true
-    ! raftkv_is_outdated_archive "$archive" || make_archive
-  ) 9<"$cache"
-fi
-use_archive=()
-if [[ -e "$archive" ]]; then
-  use_archive=("$use_flag=$archive")
-fi
-
-# RAFTKV_JAVA_OPTS: additional flags for the JVM, for example for a debugger.
-read -r -a more_flags <<<"${RAFTKV_JAVA_OPTS:-}"
-run=("$java" "${jvm_flags[@]}" "${use_archive[@]}" "${more_flags[@]}" -cp "$class_path")

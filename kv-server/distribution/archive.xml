@@ -119,10 +119,6 @@
         <include>jepsen-lite/examples/python/unique_ids.py</include>
         <include>kv-client</include>
         <include>kv-client/bin</include>
-        <include>kv-client/bin/.find-build.sh</include>
-        <include>kv-client/bin/.find-cache.sh</include>
-        <include>kv-client/bin/.find-jdk.sh</include>
-        <include>kv-client/bin/.use-utf8.sh</include>
         <include>kv-client/bin/kvctl</include>
         <include>kv-server</include>
         <include>kv-server/bin</include>
@@ -137,6 +133,11 @@
         <include>raft-core/bin/scenario</include>
         <include>raft-core/exercises</include>
         <include>raft-core/explorer</include>
+        <include>raft-core/launcher</include>
+        <include>raft-core/launcher/build.sh</include>
+        <include>raft-core/launcher/cache.sh</include>
+        <include>raft-core/launcher/java.sh</include>
+        <include>raft-core/launcher/start.sh</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
@@ -206,7 +207,9 @@
         <include>kv-client/README.md</include>
         <include>kv-server/README.md</include>
         <include>kv-server/client-memory.md</include>
+        <include>kv-server/keyspaces.md</include>
         <include>kv-server/production.md</include>
+        <include>kv-server/recovery.md</include>
         <include>raft-core/README.md</include>
         <include>raft-core/exercises/README.md</include>
         <include>raft-core/exercises/teaching.md</include>

@@ -75,40 +75,59 @@
         <targetPath>io/raftkv/raft/exercise/project</targetPath>
         <filtering>true</filtering>
       </resource>
-      <resource>
-        <directory>../src/main/java</directory>
-        <targetPath>io/raftkv/raft/exercise/project/src/main/java</targetPath>
-        <includes>
-          <include>io/raftkv/raft/core/*.java</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../src/main/java</directory>
-        <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
-        <includes>
-          <include>io/raftkv/raft/world/*.java</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../src/test/java</directory>
-        <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
-        <includes>
-          <include>io/raftkv/raft/core/*.java</include>
-        </includes>
-        <!-- These need other libraries, or examine the project's own text instead of what a core does. -->
-        <excludes>
-          <exclude>**/ConfigurationTest.java</exclude>
-          <exclude>**/CoreSchedulePropertyTest.java</exclude>
-          <exclude>**/Event.java</exclude>
-          <exclude>**/KnownBugsTest.java</exclude>
-          <exclude>**/PaperTablesTest.java</exclude>
-          <exclude>**/RaftConfigTest.java</exclude>
-          <exclude>**/RulesTest.java</exclude>
-          <exclude>**/ScheduledCluster.java</exclude>
-        </excludes>
-      </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The rest of that project. As resources of this module, an IDE would take these directories away from raft-core. -->
+            <id>core-and-its-tests</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>../src/main/java</directory>
+                  <targetPath>io/raftkv/raft/exercise/project/src/main/java</targetPath>
+                  <includes>
+                    <include>io/raftkv/raft/core/*.java</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>../src/main/java</directory>
+                  <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
+                  <includes>
+                    <include>io/raftkv/raft/world/*.java</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>../src/test/java</directory>
+                  <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
+                  <includes>
+                    <include>io/raftkv/raft/core/*.java</include>
+                  </includes>
+                  <!-- These need other libraries, or examine the project's own text instead of what a core does. -->
+                  <excludes>
+                    <exclude>**/ConfigurationTest.java</exclude>
+                    <exclude>**/CoreSchedulePropertyTest.java</exclude>
+                    <exclude>**/Event.java</exclude>
+                    <exclude>**/KnownBugsTest.java</exclude>
+                    <exclude>**/PaperTablesTest.java</exclude>
+                    <exclude>**/RaftConfigTest.java</exclude>
+                    <exclude>**/RulesTest.java</exclude>
+                    <exclude>**/ScheduledCluster.java</exclude>
+                  </excludes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

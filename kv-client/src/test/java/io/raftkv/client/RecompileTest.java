@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How the launchers update a build without Maven, in a project with a library and a nested module that uses it. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class RecompileTest {
 
     private static final String CORE = "core/target/core-1.jar";
@@ -31,7 +33,7 @@ class RecompileTest {
 
     @BeforeAll
     static void compileTheProgram() {
-        tool("javac", "-proc:none", "-cp", "", "-d", program.toString(), "bin/.Recompile.java");
+        tool("javac", "-proc:none", "-cp", "", "-d", program.toString(), "../raft-core/launcher/Recompile.java");
     }
 
     @BeforeEach

@@ -33,10 +33,11 @@ class ArchiveTest {
 
     @Test
     void archiveContainsAllScriptsThatNeedNoSources() throws IOException {
-        for (var module : List.of("kv-server", "kv-client", "jepsen-lite", "raft-core")) {
-            try (var scripts = Files.list(PROJECT.resolve(module).resolve("bin"))) {
+        for (var module :
+                List.of("kv-server/bin", "kv-client/bin", "jepsen-lite/bin", "raft-core/bin", "raft-core/launcher")) {
+            try (var scripts = Files.list(PROJECT.resolve(module))) {
                 assertThat(scripts.map(script -> PROJECT.relativize(script).toString())
-                                .filter(script -> !script.equals("kv-client/bin/.Recompile.java")))
+                                .filter(script -> !script.endsWith(".java") && !script.endsWith(".cmd")))
                         .isSubsetOf(includes());
             }
         }

@@ -1,8 +1,11 @@
 package io.raftkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -10,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -29,15 +33,23 @@ class LaunchScriptTest {
     private static final String JAVA = """
             #!/bin/sh
             if [ "$1" = -version ]; then
-              echo 'openjdk version "25.0.1"' >&2
-            else
-              echo "$(locale charmap) $*" >>"$CALLS"
+              echo "openjdk version \\"${VERSION:-25.0.1}\\"" >&2
+              exit
             fi
+            printf '%s\\n' "$(locale charmap) $*" >>"$CALLS"
+            for flag do
+              case $flag in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*)
+                [ -z "$TRAINING_FAILS" ] || { echo "no room" && exit 1; }
+                echo classes >"${flag#*=}"
+              esac
+            done
             """;
 
     private static final String MAVEN = """
             #!/bin/sh
             echo "mvn $*" >>"$CALLS"
+            echo "[INFO] --- compiler:3.16.0:compile (default-compile) @ raft-core ---"
+            [ -z "$MAVEN_FAILS" ] || { echo "[ERROR] Raft.java is wrong" && exit 1; }
             """;
 
     /** Neither the owner of the installation nor root, who may write everywhere. */
@@ -47,19 +59,19 @@ class LaunchScriptTest {
     private static final FileTime LONG_AGO = FileTime.from(Instant.EPOCH);
 
     @TempDir
-    Path installation;
+    Path directory;
+
+    private Path installation;
+    private List<String> shell = List.of();
+    private int expectedStatus;
 
     @BeforeEach
     void install() throws Exception {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        installation = Files.createDirectory(directory.resolve("-it's \"a\" [b]* $c `d` 5%p \\n;&"));
         copy(Path.of("bin"), "kv-server/bin", "kv-server", "kvutl", ".run.sh");
-        copy(
-                Path.of("..", "kv-client", "bin"),
-                "kv-client/bin",
-                "kvctl",
-                ".find-jdk.sh",
-                ".find-build.sh",
-                ".find-cache.sh",
-                ".use-utf8.sh");
+        copy(Path.of("../kv-client/bin"), "kv-client/bin", "kvctl");
+        copy(Path.of("../raft-core/launcher"), "raft-core/launcher", "start.sh", "java.sh", "build.sh", "cache.sh");
         for (var module : List.of("kv-client", "kv-server")) {
             Files.createDirectories(installation.resolve(module + "/target/lib"));
             Files.createFile(jar(module));
@@ -136,7 +148,7 @@ class LaunchScriptTest {
         assertThat(run(List.of(), script))
                 .first()
                 .asString()
-                .isEqualTo("mvn -q -pl " + module + " -am package -Dmaven.test.skip=true");
+                .isEqualTo("mvn -B -pl " + module + " -am package -Dmaven.test.skip=true");
         assertThat(run(List.of(), script))
                 .filteredOn(call -> call.startsWith("mvn"))
                 .hasSize(1);
@@ -165,6 +177,137 @@ class LaunchScriptTest {
         assertThat(run(List.of())).anyMatch(call -> call.startsWith("mvn"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"dash", "bash --posix", "busybox sh"})
+    void launchersWorkInEveryPosixShell(String name) throws Exception {
+        shell = List.of(name.split(" "));
+        assumeThat(Stream.of("/bin", "/usr/bin")).anyMatch(bin -> Files.isExecutable(Path.of(bin, shell.getFirst())));
+        writeSources();
+        Files.setLastModifiedTime(jar("kv-server"), LONG_AGO);
+
+        assertThat(run(List.of()))
+                .last()
+                .asString()
+                .contains(" -cp " + jar("kv-server") + ":")
+                .endsWith("KvServerMain --name=n1");
+        assertThat(run(List.of(), "kv-client/bin/kvctl")).last().asString().endsWith("Kvctl --name=n1");
+    }
+
+    @Test
+    void launcherIsFoundThroughAChainOfLinks() throws Exception {
+        Files.createSymbolicLink(installation.resolve("first"), Path.of("kv-server/bin/kv-server"));
+        Files.createSymbolicLink(directory.resolve("second"), installation.resolve("first"));
+
+        assertThat(run(List.of(), "../second", "CDPATH=/")).last().asString().endsWith("KvServerMain --name=n1");
+    }
+
+    @Test
+    void serverStartsWithoutAHomeOrATemporaryDirectory() throws Exception {
+        assertThat(run(List.of(), "kv-server/bin/kv-server", "--unset=HOME", "TMPDIR=/nonexistent"))
+                .last()
+                .asString()
+                .contains(
+                        "-XX:AOTCache=",
+                        "-Dio.netty.native.workdir=" + installation.resolve("kv-server/target/native"));
+    }
+
+    @Test
+    void optionsOfTheUserComeLastAndAreNoPatterns() throws Exception {
+        assertThat(run(List.of(), "kv-server/bin/kv-server", "RAFTKV_JAVA_OPTS=-Xmx2g  *"))
+                .last()
+                .asString()
+                .contains(" -Xmx2g * -cp ");
+    }
+
+    /** JDK 21.0.2 refuses it otherwise. */
+    @Test
+    void flagThatWasExperimentalIsUnlockedFirst() throws Exception {
+        assertThat(run(List.of(), "kv-server/bin/kv-server", "VERSION=21.0.2"))
+                .isNotEmpty()
+                .allSatisfy(call ->
+                        assertThat(call).containsSubsequence("+UnlockExperimentalVMOptions", "TrimNativeHeapInterval"));
+    }
+
+    @Test
+    void archiveIsMadeOnceAndWithoutCodeForThisProcessor() throws Exception {
+        run(List.of());
+
+        assertThat(run(List.of()))
+                .filteredOn(call -> call.contains("AOTCacheOutput"))
+                .singleElement()
+                .asString()
+                .contains("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
+    }
+
+    @Test
+    void failedTrainingRunIsReportedAndTheServerStarts() throws Exception {
+        assertThat(run(List.of(), "kv-server/bin/kv-server", "TRAINING_FAILS=yes"))
+                .last()
+                .asString()
+                .endsWith("KvServerMain --name=n1")
+                .doesNotContain("AOTCache");
+
+        var log = installation.resolve("kv-server/target/kv-server.aot.log");
+        assertThat(said()).content().contains("the training run for faster starts has failed", log.toString());
+        assertThat(log).content().contains("no room");
+    }
+
+    @Test
+    void lockOfAProcessThatHasEndedDoesNotCount() throws Exception {
+        var ended = new ProcessBuilder("true").start().onExit().join();
+        Files.writeString(installation.resolve("kv-server/target/kv-server.aot.pid"), ended.pid() + "\n");
+
+        assertThat(run(List.of())).last().asString().contains("-XX:AOTCache=");
+        assertThat(said()).content().doesNotContain("waiting");
+    }
+
+    @Test
+    void onlyOneOfSeveralLaunchersTakesAnAbandonedLock() throws Exception {
+        var ended = new ProcessBuilder("true").start().onExit().join();
+        Files.writeString(installation.resolve("kv-server/target/kv-server.aot.pid"), ended.pid() + "\n");
+        shell = List.of("sh", "-c", "\"$0\" & \"$0\" & \"$0\" & \"$0\" & wait");
+
+        assertThat(run(List.of()))
+                .hasSize(5)
+                .filteredOn(call -> call.contains("AOTCacheOutput"))
+                .hasSize(1);
+    }
+
+    @Test
+    void buildShowsItsStepsAndWhyItFails() throws Exception {
+        writeSources();
+        Files.setLastModifiedTime(jar("kv-server"), LONG_AGO);
+        expectedStatus = 2;
+
+        assertThat(run(List.of(), "kv-server/bin/kv-server", "MAVEN_FAILS=yes")).hasSize(1);
+        assertThat(said())
+                .content()
+                .containsSubsequence("raft-core: compiling", "Raft.java is wrong", "target/build.log");
+    }
+
+    @Test
+    void colonInThePathIsRefusedWithTheReason() throws Exception {
+        installation = Files.move(installation, directory.resolve("a:b"));
+        expectedStatus = 2;
+
+        assertThat(run(List.of())).isEmpty();
+        assertThat(said()).content().hasLineCount(1).contains("colon");
+    }
+
+    /** Git for Windows converts them by default. */
+    @Test
+    void gitKeepsTheLineEndsOfLaunchers() throws Exception {
+        assumeThat(Path.of("../.git")).exists();
+        var git = new ProcessBuilder(
+                        "git", "-c", "core.autocrlf=true", "cat-file", "--filters", "HEAD:kv-server/bin/cluster")
+                .start();
+
+        assertThat(git.getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .startsWith("#!")
+                .doesNotContain("\r");
+    }
+
     private void writeSources() throws IOException {
         Files.createFile(installation.resolve("pom.xml"));
         for (var module : List.of("raft-core", "kv-client", "kv-server")) {
@@ -191,6 +334,10 @@ class LaunchScriptTest {
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
+    private Path said() {
+        return directory.resolve("said");
+    }
+
     private Path calls() {
         return installation.resolve("calls");
     }
@@ -204,6 +351,7 @@ class LaunchScriptTest {
         var command = new ArrayList<>(prefix);
         command.add("env");
         command.addAll(List.of(environment));
+        command.addAll(shell);
         command.add(installation.resolve(script).toString());
         command.add("--name=n1");
         var builder = new ProcessBuilder(command);
@@ -215,7 +363,10 @@ class LaunchScriptTest {
         builder.environment()
                 .merge("PATH", installation.resolve("jdk/bin").toString(), (path, ours) -> ours + ":" + path);
         builder.environment().put("CALLS", calls().toString());
-        assertThat(builder.inheritIO().start().waitFor()).isZero();
+        builder.redirectErrorStream(true).redirectOutput(said().toFile());
+        assertThat(builder.start().waitFor())
+                .as(() -> contentOf(said().toFile()))
+                .isEqualTo(expectedStatus);
         return Files.readAllLines(calls());
     }
 

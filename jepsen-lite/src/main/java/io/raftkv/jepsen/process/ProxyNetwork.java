@@ -6,6 +6,7 @@ import io.raftkv.raft.sim.LinkConditions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ final class ProxyNetwork implements Network {
         if (!isBetweenServers()) {
             return;
         }
+        requireManyLoopbackAddresses();
         for (Place from : servers) {
             for (Place to : servers) {
                 if (!from.equals(to)) {
@@ -52,6 +54,22 @@ final class ProxyNetwork implements Network {
                 }
             }
             writeHosts(from);
+        }
+    }
+
+    /** Linux answers at all of 127.0.0.0/8, but macOS and the BSDs only at addresses that root has added. */
+    private void requireManyLoopbackAddresses() {
+        String host = hostFor(servers.getFirst(), servers.getLast());
+        try {
+            if (servers.size() > 1) {
+                new ServerSocket(0, 1, address(host)).close();
+            }
+        } catch (IOException e) {
+            proxy.close();
+            throw new HarnessException(
+                    "--world process needs loopback addresses such as " + host
+                            + ", which this system does not have: use --world sim, or run it on Linux, in WSL or in a container",
+                    e);
         }
     }
 

@@ -73,7 +73,7 @@ final class ServerProcess {
 
     private void signal(String name) {
         if (process.isAlive()) {
-            Shell.run("kill", "-" + name, Long.toString(process.pid()));
+            Shell.run("sh", "-c", "kill -s " + name + " " + process.pid());
         }
     }
 }

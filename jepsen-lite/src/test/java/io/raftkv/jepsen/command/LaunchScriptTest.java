@@ -34,7 +34,7 @@ class LaunchScriptTest {
     @Test
     void namesOfFilesAreReadAsUtf8WithoutALocale() throws IOException, InterruptedException {
         copy(Path.of("bin"), "jepsen-lite/bin", "jepsen-lite");
-        copy(Path.of("..", "kv-client", "bin"), "kv-client/bin", ".find-jdk.sh", ".find-build.sh", ".use-utf8.sh");
+        copy(Path.of("../raft-core/launcher"), "raft-core/launcher", "start.sh", "java.sh", "build.sh", "cache.sh");
         Files.createDirectories(installation.resolve("jepsen-lite/target/lib"));
         Files.createFile(installation.resolve("jepsen-lite/target/jepsen-lite-1.jar"));
         Path java = Files.createDirectories(installation.resolve("jdk/bin")).resolve("java");

@@ -10,6 +10,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /**
  * The threads that read from and write to clients, and the type of their sockets: epoll if its native library is
@@ -23,6 +24,15 @@ import java.util.concurrent.TimeUnit;
 record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers, Class<? extends ServerChannel> channelType) {
 
     private static final long STOP_MILLIS = 500;
+
+    static {
+        if (!Epoll.isAvailable() && System.getProperty("os.name", "").equals("Linux")) {
+            LoggerFactory.getLogger(EventLoops.class)
+                    .warn(
+                            "epoll is not available, so a peer that vanishes is noticed later; if the temporary directory is read-only or noexec, name another with RAFTKV_JAVA_OPTS=-Dio.netty.native.workdir=DIR cause={}",
+                            String.valueOf(Epoll.unavailabilityCause()));
+        }
+    }
 
     static EventLoops create() {
         int workers = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);

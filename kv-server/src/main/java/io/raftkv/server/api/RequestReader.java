@@ -37,7 +37,9 @@ record RequestReader(Marshaller<?> marshaller) implements Marshaller<Object> {
                 .setSchemaDescriptor(usual.getServiceDescriptor().getSchemaDescriptor());
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         var result = ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(result::addMethod);
+        for (ServerMethodDefinition<?, ?> method : methods) {
+            result.addMethod(method);
+        }
         return result.build();
     }
 

@@ -74,13 +74,17 @@ record ServerProcess(long pid, long startedAt) {
     /** Sends a signal, if the process is alive. */
     void signal(Signal signal) {
         if (isAlive()) {
-            run("kill", "-" + signal, Long.toString(pid));
+            run("sh", "-c", "kill -s " + signal + " " + pid); // not every system has a program of that name
         }
     }
 
     /** Whether the process is frozen by {@link Signal#STOP}. */
     boolean isPaused() {
-        return isAlive() && run("ps", "-o", "stat=", "-p", Long.toString(pid)).startsWith("T");
+        // The ps of BusyBox cannot select a process.
+        return isAlive()
+                && run("ps", "-A", "-o", "pid=", "-o", "stat=")
+                        .lines()
+                        .anyMatch(line -> line.matches("\\s*" + pid + "\\s+T.*"));
     }
 
     private Optional<ProcessHandle> handle() {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -35,15 +36,22 @@ public record Rehearsal(Path directory, Duration load) {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /**
-     * Runs a rehearsal and ends the JVM, after a minute at the latest.
+     * Runs a rehearsal and ends the JVM, after a minute at the latest: with exit status 0 if all went well, and else with 1.
      *
      * @param arguments an existing directory for the data, and the milliseconds of load
      */
     public static void main(String[] arguments) throws InterruptedException {
         LogOutput.useServerConfiguration();
         var rehearsal = new Rehearsal(Path.of(arguments[0]), Duration.ofMillis(Long.parseLong(arguments[1])));
-        Thread.ofPlatform().name("rehearsal").start(rehearsal::run).join(LIMIT);
-        System.exit(0);
+        var hasSucceeded = new AtomicBoolean();
+        var thread = Thread.ofPlatform()
+                .name("rehearsal")
+                .start(() ->
+                        hasSucceeded.set(rehearsal.run() || rehearsal.load().isZero()));
+        if (!thread.join(LIMIT)) {
+            System.err.println("the training run has not ended within " + LIMIT.toSeconds() + " s");
+        }
+        System.exit(hasSucceeded.get() ? 0 : 1);
     }
 
     /** Returns whether the server has answered under load. */

@@ -11,6 +11,7 @@ import io.raftkv.client.Watch;
 import io.raftkv.server.config.LogOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +52,7 @@ final class RehearsalPartners {
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
+                "-Draftkv.native-dir=" + System.getProperty("raftkv.native-dir", ""),
                 "-cp",
                 System.getProperty("java.class.path"),
                 RehearsalPartners.class.getName(),
@@ -58,7 +60,12 @@ final class RehearsalPartners {
                 String.valueOf(load.toMillis())));
         command.addAll(urls);
         try {
-            return new ProcessBuilder(command).inheritIO().start();
+            var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(() ->
+                            process.inputReader(StandardCharsets.UTF_8).lines().forEach(System.err::println));
+            return process;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start a second process of " + command.getFirst(), e);
         }

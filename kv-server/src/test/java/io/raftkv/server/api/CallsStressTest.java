@@ -54,12 +54,13 @@ class CallsStressTest {
     /** A held call whose service counts the ends of the request. */
     private static final class Held {
         private final AtomicInteger ends = new AtomicInteger();
-        private final HeldCall<PutRequest> call = new HeldCall<>(new Call(), () -> new ServerCall.Listener<>() {
-            @Override
-            public void onHalfClose() {
-                ends.incrementAndGet();
-            }
-        });
+        private final HeldCall<PutRequest> call =
+                new HeldCall<>(new Call(), () -> new ServerCall.Listener<PutRequest>() {
+                    @Override
+                    public void onHalfClose() {
+                        ends.incrementAndGet();
+                    }
+                });
     }
 
     /** An open call, as gRPC and as its service see it. */

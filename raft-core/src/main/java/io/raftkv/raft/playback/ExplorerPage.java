@@ -64,7 +64,7 @@ public final class ExplorerPage {
             var files = new TreeMap<String, String>();
             for (Rule rule : Rule.values()) {
                 String type = rule.method().substring(0, rule.method().indexOf('.'));
-                files.computeIfAbsent(type, name -> resource("core/" + name + ".java"));
+                files.computeIfAbsent(type, name -> resource("source/io/raftkv/raft/core/" + name + ".java"));
             }
             return new Code("the code of the build that wrote this page", files);
         }

@@ -212,7 +212,7 @@ public final class NioDisk implements Disk {
 
     /** Creates a directory that other users cannot read, if the file system has POSIX permissions. */
     private static void createForOwner(Path directory) throws IOException {
-        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        if (isPosix(directory)) {
             Files.createDirectory(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } else {
@@ -248,7 +248,10 @@ public final class NioDisk implements Disk {
      */
     private static void forceNameOf(Path directory) throws IOException {
         var parent = directory.getParent();
-        if (parent != null && Files.isReadable(parent) && device(parent).equals(device(directory))) {
+        if (parent != null
+                && isPosix(parent)
+                && Files.isReadable(parent)
+                && device(parent).equals(device(directory))) {
             force(parent);
         }
     }
@@ -257,7 +260,15 @@ public final class NioDisk implements Disk {
         return Files.getAttribute(path, "unix:dev");
     }
 
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** Does nothing on Windows, where Java cannot open a directory. A power cut may therefore lose a new name there. */
     private static void force(Path directory) throws IOException {
+        if (!isPosix(directory)) {
+            return;
+        }
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -87,13 +87,15 @@ public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
     }
 
     /**
-     * Writes both files. Only the owner of the private key's file can read it.
+     * Writes both files. Only the owner of the private key's file can read it; on Windows, it has the permissions of its directory.
      *
      * @throws IOException if a file cannot be written
      */
     public void write(Path certificate, Path key) throws IOException {
         Files.deleteIfExists(key);
-        Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        if (key.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
         Files.writeString(key, pem("PRIVATE KEY", privateKey.getEncoded()));
         var text = new StringBuilder();
         for (var each : chain) {

@@ -19,7 +19,7 @@ class ThreeServersTest {
         } finally {
             System.setOut(console);
         }
-        assertThat(printed.toString(UTF_8))
+        assertThat(printed.toString(UTF_8).replace(System.lineSeparator(), "\n"))
                 .contains("-- S1 starts an election, 4 messages on their way\nS1 CANDIDATE term=1", "-- S1 leads")
                 .endsWith("""
                         -- the command is committed, 0 messages on their way

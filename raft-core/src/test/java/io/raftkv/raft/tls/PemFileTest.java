@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class PemFileTest {
@@ -65,7 +66,9 @@ class PemFileTest {
         assertThat(written.getSubjectAlternativeNames())
                 .extracting(name -> (Object) name.get(1))
                 .containsExactly("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
-        assertThat(Files.getPosixFilePermissions(key)).hasSize(2);
+        if (!OS.WINDOWS.isCurrentOs()) {
+            assertThat(Files.getPosixFilePermissions(key)).hasSize(2);
+        }
     }
 
     @Test

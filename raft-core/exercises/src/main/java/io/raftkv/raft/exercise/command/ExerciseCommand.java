@@ -10,6 +10,7 @@ import io.raftkv.raft.exercise.course.Unusable;
 import io.raftkv.raft.exercise.judge.Judge;
 import io.raftkv.raft.exercise.judge.Verdict;
 import io.raftkv.raft.storage.FileTrouble;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -241,6 +242,9 @@ public final class ExerciseCommand {
 
     private static String forShell(Path path) {
         String text = path.toString();
+        if (File.separatorChar == '\\') {
+            return text.matches("[\\w.:\\\\-]+") ? text : '"' + text + '"';
+        }
         return text.matches("[\\w./+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
@@ -260,8 +264,11 @@ public final class ExerciseCommand {
     /** Only for a user at a terminal. The script selects the JDK's own console, which is null without one. */
     @SuppressWarnings("SystemConsoleNull")
     private static void open(String link) {
-        boolean isMac = System.getProperty("os.name", "").startsWith("Mac");
-        for (String opener : isMac ? List.of("open") : List.of("wslview", "xdg-open")) {
+        String system = System.getProperty("os.name", "");
+        var openers = system.startsWith("Mac")
+                ? List.of("open")
+                : system.startsWith("Windows") ? List.of("explorer.exe") : List.of("wslview", "xdg-open");
+        for (String opener : openers) {
             try {
                 if (System.console() != null) {
                     new ProcessBuilder(opener, link)

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -53,6 +54,17 @@ public record Folder(Path path, Exercise exercise) {
             RAFTKV_EXERCISE_COMMAND="$0" RAFTKV_EXERCISE_DIR="$(dirname "$0")" exec "${RAFTKV_HOME:-$home}/raft-core/bin/exercise" "$@"
             """;
 
+    private static final String WINDOWS_SCRIPT = """
+            @echo off
+            rem Runs exercise.cmd of raft-kv for this folder. If raft-kv is somewhere else, set RAFTKV_HOME.
+            setlocal
+            if not defined RAFTKV_HOME set "RAFTKV_HOME=%s"
+            set "RAFTKV_EXERCISE_COMMAND=%%~0"
+            set "RAFTKV_EXERCISE_DIR=%%~dp0."
+            call "%%RAFTKV_HOME%%\\raft-core\\bin\\exercise.cmd" %%*
+            exit /b %%errorlevel%%
+            """;
+
     /** The project in this directory, if it is one. */
     public static Optional<Folder> at(Path directory) throws IOException {
         Path mark = directory.resolve(MARK);
@@ -85,6 +97,11 @@ public record Folder(Path path, Exercise exercise) {
         files.put("README.md", exercise.sheet() + HOW_TO_WORK);
         files.put(".gitignore", "target/\n");
         files.put("exercise", SCRIPT.replace("'HOME'", "'" + home.toString().replace("'", "'\\''") + "'"));
+        if (File.separatorChar == '\\') {
+            files.put(
+                    "exercise.cmd",
+                    WINDOWS_SCRIPT.formatted(home.toString().replace("%", "%%")).replace("\n", "\r\n"));
+        }
         files.put(MARK, exercise.name() + "\n");
         for (var file : files.entrySet()) {
             Files.createDirectories(path.resolve(file.getKey()).getParent());

@@ -347,6 +347,7 @@ final class Recompile {
     private List<Resource> resources() throws IOException {
         var resources = new ArrayList<Resource>();
         var declared = nodes(pom, "build/resources/resource");
+        declared.addAll(nodes(pom, "build/plugins/plugin/executions/execution/configuration/resources/resource"));
         // A node without any of these settings stands for Maven's defaults.
         for (Node node : declared.isEmpty() ? List.of(pom) : declared) {
             Path directory = module.resolve(text(node, "directory", "src/main/resources"));

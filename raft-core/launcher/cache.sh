@@ -1,0 +1,64 @@
+# shellcheck shell=sh disable=SC2154
+# Part of start.sh, for use after raftkv_find_build. Keeps what the first start makes to speed up the next ones.
+
+# Sets `cache` to a directory, or to nothing if this user has none: beside the jars, in the directory that systemd gives to a
+# service, or in the user's own one.
+raftkv_find_cache() {
+  cache=$target
+  if [ -w "$cache" ]; then
+    return
+  fi
+  # Each installation has its own, because the JVM does not notice that a jar with the same time and size has another content.
+  cache=${CACHE_DIRECTORY:-${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/raft-kv}
+  cache=$cache/${raftkv_root##*/}-$(printf %s "$raftkv_root" | sed 's|/|-|g' | cksum | tr ' ' -)
+  # The programs run code from there, so it must not be somebody else's.
+  if ! mkdir -p "$cache" 2>/dev/null || [ ! -w "$cache" ] || [ -z "$(find "$cache" -prune -user "$(id -u)")" ]; then
+    cache=''
+  fi
+}
+
+# Whether native libraries can be loaded from a directory: it can be written, and is not mounted noexec.
+raftkv_allows_code() (
+  probe=$1/.raft-kv-probe.$$
+  (set -C && : >"$probe") 2>/dev/null || exit
+  chmod +x "$probe" && [ -x "$probe" ] && status=0 || status=1
+  rm -f "$probe"
+  exit "$status"
+)
+
+# What a class archive is made for. Unpacked files have the time of their build, so what counts is when they came to this machine.
+raftkv_build_and_java() {
+  stat -L -c '%s %Y %Z' "$jar" "$java" 2>/dev/null || stat -L -f '%z %m %c' "$jar" "$java" 2>/dev/null || true
+}
+
+raftkv_is_current_archive() {
+  [ -e "$1" ] && [ "$(cat "$1.for" 2>/dev/null)" = "$(raftkv_build_and_java)" ] && [ -z "$(find "$jar" -newer "$1")" ]
+}
+
+# Makes a class archive in the cache, unless it is there for this build and this JVM. If the training run fails, says so and keeps
+# its output in NAME.log. The program works without the archive.
+#
+# Arguments: the archive's NAME, and a command for the training run, which gets the name of the file to write.
+raftkv_provide_archive() {
+  if [ -n "$cache" ] && ! raftkv_is_current_archive "$cache/$1"; then
+    raftkv_locked "$cache/$1.pid" 3 raftkv_make_archive "$@" || true
+  fi
+}
+
+raftkv_make_archive() {
+  ! raftkv_is_current_archive "$cache/$1" || return 0
+  # The JVM takes a % in the file's path for a placeholder, so the path is relative.
+  case $java in /*) ;; *) java=$PWD/$java ;; esac
+  cd "$cache" || return
+  # Programs that run may be using the former archive, so the new one gets its name only at the end.
+  if "$2" "$1.$$" >"$1.log" 3>&2 2>&1 && [ -s "$1.$$" ]; then
+    rm -f "$1.log"
+  else
+    raftkv_say "the training run for faster starts has failed, so starts may be slower; see $cache/$1.log"
+  fi
+  if [ -s "$1.$$" ]; then
+    mv -f "$1.$$" "$1" && raftkv_build_and_java >"$1.for"
+  else
+    rm -f "$1" "$1.$$" "$1.$$.config"
+  fi
+}
