@@ -86,6 +86,10 @@
     <!-- Each module chooses the order in which its longest tests come early. Otherwise one processor waits for the last. -->
     <raftkv.test.order>alphabetical</raftkv.test.order>
     <raftkv.it.jvms>2C</raftkv.it.jvms>
+    <!-- Which tests run, as an expression of JUnit's tags, whether their output goes to files, and whether each class gets a line. -->
+    <raftkv.test.tags>!slow</raftkv.test.tags>
+    <raftkv.test.quiet>true</raftkv.test.quiet>
+    <raftkv.test.names>false</raftkv.test.names>
     <!-- Runs programs during the build. -->
     <raftkv.java>${java.home}/bin/java</raftkv.java>
   </properties>
@@ -352,12 +356,13 @@
                 <options>@generated=omit</options>
               </binaryMavenPlugin>
             </binaryMavenPlugins>
-            <failOnMissingSources>false</failOnMissingSources>
             <!-- The .proto files travel in the jar, so that other modules can import them. -->
             <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
           </configuration>
           <executions>
             <execution>
+              <!-- Eclipse and VS Code generate the classes when they open the project. -->
+              <?m2e execute onConfiguration?>
               <goals>
                 <goal>generate</goal>
               </goals>
@@ -380,6 +385,9 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <groups>${raftkv.test.tags}</groups>
+            <redirectTestOutputToFile>${raftkv.test.quiet}</redirectTestOutputToFile>
+            <printSummary>${raftkv.test.names}</printSummary>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -424,6 +432,9 @@
             <includes>
               <include>**/*IT.java</include>
             </includes>
+            <groups>${raftkv.test.tags}</groups>
+            <redirectTestOutputToFile>${raftkv.test.quiet}</redirectTestOutputToFile>
+            <printSummary>${raftkv.test.names}</printSummary>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>
@@ -443,6 +454,7 @@
           <executions>
             <execution>
               <!-- With target/classes this is the class path of the scripts in bin/. -->
+              <?m2e ignore?>
               <id>runtime-class-path</id>
               <phase>package</phase>
               <goals>
@@ -456,6 +468,7 @@
             </execution>
             <execution>
               <!-- The names of these jars, for the archive, in which all programs share one directory. -->
+              <?m2e ignore?>
               <id>names-of-jars</id>
               <phase>package</phase>
               <goals>
@@ -492,7 +505,7 @@
           </configuration>
           <executions>
             <execution>
-              <phase>verify</phase>
+              <phase>process-sources</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -505,15 +518,12 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-source-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
+        <inherited>false</inherited>
         <executions>
           <execution>
             <id>maven-and-its-java</id>
@@ -535,14 +545,45 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- The tests with the tag "slow", and only these. .ci/run runs them after the others. -->
+      <id>slow</id>
+      <properties>
+        <raftkv.test.tags>slow</raftkv.test.tags>
+        <raftkv.test.names>true</raftkv.test.names>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is asked for by name runs whatever its tags are, and prints to the terminal. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <raftkv.test.tags>any() | none()</raftkv.test.tags>
+        <raftkv.test.quiet>false</raftkv.test.quiet>
+        <raftkv.test.names>true</raftkv.test.names>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <raftkv.test.tags>any() | none()</raftkv.test.tags>
+        <raftkv.test.quiet>false</raftkv.test.quiet>
+        <raftkv.test.names>true</raftkv.test.names>
+      </properties>
+    </profile>
     <profile>
       <!-- The build needs a later JDK than the one that runs Maven, and so a compiler in a process of its own. -->
       <id>older-java</id>
@@ -561,6 +602,11 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <fork>true</fork>
+                <!-- As for Maven itself: no compilation is long enough for the optimizing compiler to pay off. -->
+                <compilerArgs combine.children="append">
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
+                </compilerArgs>
               </configuration>
             </plugin>
           </plugins>
@@ -587,9 +633,15 @@
       </build>
     </profile>
     <profile>
-      <!-- Finds mistakes that the compiler does not see, and takes three times as long as compiling. Run by .ci/run. -->
+      <!-- Checks the format, and finds mistakes that the compiler does not see. Takes four times as long as compiling. -->
       <id>lint</id>
       <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>
@@ -643,7 +695,7 @@
       </build>
     </profile>
     <profile>
-      <!-- "mvn install -DskipTests" installs the libraries for other projects, whose editors show the Javadoc. -->
+      <!-- "mvn install -DskipTests" installs the libraries for other projects, whose editors show sources and Javadoc. -->
       <id>javadoc-jars</id>
       <activation>
         <property>
@@ -652,6 +704,10 @@
       </activation>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>

@@ -157,6 +157,12 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <!-- An IDE runs this before it has built the module that carries these files. -->
+          <importPaths>
+            <importPath>${project.basedir}/../kv-client/src/main/protobuf</importPath>
+          </importPaths>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -165,6 +171,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <raftkv.test.tags>${raftkv.test.tags}</raftkv.test.tags>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>

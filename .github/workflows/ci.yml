@@ -23,8 +23,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install -y etcd-client etcd-server faketime iproute2 nftables
-      - run: mvn -B verify
+      - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -32,3 +31,43 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports
+
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 21
+          cache: maven
+      - run: raft-core/bin/scenario first-election
+      - run: raft-core/bin/exercise start elections
+      - run: raft-core/bin/explorer --print
+      - run: jepsen-lite/bin/jepsen-lite run --within 20s
+      - run: |
+          kv-server/bin/kv-server --version
+          kv-server/bin/cluster &
+          kv-client/bin/kvctl --command-timeout=2m put greeting hello
+          kv-server/bin/cluster stop
+      - run: mvn -B verify
+
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: cmd
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 21
+          cache: maven
+      - run: raft-core\bin\scenario first-election
+      - run: raft-core\bin\exercise start elections
+      - run: raft-core\bin\explorer --print
+      - run: mvn -B package -Dmaven.test.skip=true
+      - run: mvn -B -pl raft-core test "-Dtest=io/raftkv/raft/core/*Test,io/raftkv/raft/scenario/**/*Test"

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(PatientAwaits.class)
+@Tag("slow")
 class WatcherTest {
     private final List<AutoCloseable> open = new ArrayList<>();
 

@@ -44,11 +44,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code kvctl apply} with real servers. */
+@Tag("slow")
 class ApplyTest {
     private static final int KILLED = 137;
     private static final long QUOTA = 1 << 20;

@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a whole cluster, and the restore of all of it or of one keyspace. */
 @ExtendWith(PatientAwaits.class)
+@Tag("slow")
 class ClusterBackupIT {
     private static final String AS_ROOT = "--user=root:p ";
 

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A member whose disk is full reports it, refuses requests that need space, and lets clients free some. Needs root on
  * Linux, to mount a small disk.
  */
+@Tag("slow")
 class FullDiskTest {
 
     private static final long MIB = 1 << 20;

@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Locks, elections, leases, watches and sessions of {@link KvClient} on a cluster of three. */
 @Timeout(300)
 @ExtendWith(PatientAwaits.class)
+@Tag("slow")
 class HeldLocksTest {
     /** Long enough for a busy machine to renew a lease in time. */
     private static final Duration LONG = Duration.ofSeconds(200);

@@ -17,10 +17,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code kvctl history} and {@code kvctl undo} with one server, whose limits are lower than the defaults. */
+@Tag("slow")
 class HistoryAndUndoTest {
     private static final int MAX_REQUEST_BYTES = 10_000;
 

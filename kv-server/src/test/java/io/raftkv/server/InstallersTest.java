@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts servers with the command lines, variables and files that installers of Kubernetes write for an etcd. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one address on the loopback interface")
+@Tag("slow")
 class InstallersTest {
 
     private static final Pattern PATH = Pattern.compile("(?<=[ =])/[a-z][^,\\s]*");

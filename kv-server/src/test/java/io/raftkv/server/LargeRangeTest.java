@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reads in pages, compared with the server's response to a single request. */
+@Tag("slow")
 class LargeRangeTest {
     private static final int KEYS = 1_500;
     private static final Get ALL = Get.of(KeyRange.prefix("k/"));

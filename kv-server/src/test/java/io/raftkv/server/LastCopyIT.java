@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No procedure takes a majority or a last copy away from a keyspace, and trouble in one is seen and can be fixed. */
 @ExtendWith(PatientAwaits.class)
+@Tag("slow")
 class LastCopyIT {
     @TempDir
     Path directory;

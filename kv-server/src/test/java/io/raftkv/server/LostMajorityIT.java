@@ -19,12 +19,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The ways back after a power cut that one of three disks has survived. */
 @ExtendWith(PatientAwaits.class)
+@Tag("slow")
 class LostMajorityIT {
     private static final List<String> KEYSPACES = List.of("default", "events");
     private static final int WRITES = 20;

@@ -13,15 +13,18 @@ import io.raftkv.client.Op;
 import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code kvctl make-mirror} with one server, which is source and destination under different prefixes. */
+@Tag("slow")
 class MakeMirrorTest {
     private static final int TXNS = 11;
     private static final int KEYS_PER_TXN = 100;
@@ -82,6 +85,8 @@ class MakeMirrorTest {
     private static Process kvctl(TestServers.Place place, String... flags) throws IOException {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.raftkv.client.ctl.Kvctl",
@@ -90,7 +95,11 @@ class MakeMirrorTest {
                 "make-mirror",
                 place.endpoint().toString()));
         command.addAll(List.of(flags));
-        return new ProcessBuilder(command).inheritIO().start();
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Thread.ofPlatform()
+                .daemon()
+                .start(() -> process.inputReader(StandardCharsets.UTF_8).lines().forEach(System.out::println));
+        return process;
     }
 
     private static List<String> contents(KvClient client, String prefix) {

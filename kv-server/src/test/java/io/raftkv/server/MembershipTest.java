@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Membership changes, from the view of clients and of servers. All servers run in this JVM. */
+@Tag("slow")
 class MembershipTest {
 
     @TempDir

@@ -16,10 +16,12 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that communicate over TLS, including the first request of a new server. */
+@Tag("slow")
 class PeerTlsTest {
 
     private static final String PASSWORD = "changeit";

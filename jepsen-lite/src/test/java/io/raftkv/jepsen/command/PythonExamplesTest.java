@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The verdicts on the programs in {@code examples/python}, and on a wrong copy of each. */
+@Tag("slow")
 class PythonExamplesTest {
 
     /** A workload, the flags of a short run, and a mistake that this run shows. */

@@ -3,7 +3,9 @@ package io.raftkv.jepsen.example;
 import io.raftkv.jepsen.junit.ClusterTest;
 import io.raftkv.jepsen.junit.SimulatedTest;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class RegistersTest {
 
     @ClusterTest(nodes = 3, seeds = 20)

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * Servers with one mistake each: a tester that does not find them is not to be believed.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class PlantedMistakesTest {
 
     /** Which checks, with which seed. */
@@ -26,7 +28,7 @@ class PlantedMistakesTest {
     /** The servers without a mistake, by how they are set up: making them once is much faster. */
     private static final Map<List<Replacement>, MutatedBuild> CONTROLS = new ConcurrentHashMap<>();
 
-    /** Every fourth one in each build, and all of them at night, when the runs are longer, too. */
+    /** Every fourth one in the profile "slow", and all of them at night, when the runs are longer, too. */
     static final List<Mutant> FOUND = Trial.AT_NIGHT
             ? Mutants.FOUND
             : Mutants.FOUND.stream()

@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * raftkv.clients.flags} adds flags for the servers' JVMs. A test ends at the first failure of an ordinary client.
  */
 @EnabledIfSystemProperty(named = "raftkv.clients.seconds", matches = "\\d+")
+@Tag("slow")
 class ClientMemoryIT {
 
     private static final Duration LENGTH = Duration.ofSeconds(Long.getLong("raftkv.clients.seconds", 0));

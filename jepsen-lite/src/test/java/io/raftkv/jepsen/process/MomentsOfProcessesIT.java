@@ -12,9 +12,11 @@ import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Faults wait for events of real servers, as they do in the simulation. */
+@Tag("slow")
 class MomentsOfProcessesIT {
 
     private static final TestSpec USUAL = TestSpec.of("set", "none", 1).time(Duration.ofSeconds(6));

@@ -14,9 +14,11 @@ import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Target;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers as processes keep their promises under all faults. Each run takes about ten seconds of real time. */
+@Tag("slow")
 class ProcessWorldIT {
 
     @Test

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests faults that need the operating system, and servers of another program. */
+@Tag("slow")
 class SystemFaultsIT {
 
     private static final Path MOUNTS = Path.of("/proc/self/mounts");

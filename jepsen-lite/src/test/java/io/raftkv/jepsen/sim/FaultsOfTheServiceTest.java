@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What faults do to the store and its clients. */
+@Tag("slow")
 class FaultsOfTheServiceTest {
 
     private static final long SECOND = 1_000_000_000;

@@ -13,6 +13,7 @@ import io.raftkv.jepsen.workload.Workloads;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -40,6 +41,7 @@ class SimulatedWorldTest {
 
     @ParameterizedTest
     @MethodSource("nemeses")
+    @Tag("slow")
     void correctServersKeepEveryPromiseUnderEveryFault(String nemesis) {
         for (var workload : Workloads.all()) {
             // KeyspacesTest has drawn runs instead, because a fault that a keyspace cannot survive is left out.

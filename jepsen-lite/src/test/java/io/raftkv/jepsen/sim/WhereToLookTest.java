@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the tester says about a mistake of the servers. */
+@Tag("slow")
 class WhereToLookTest {
 
     private static final Plan PLAN = Plan.of(TestSpec.of("register", "none", 1).time(Duration.ofSeconds(6)));

@@ -26,10 +26,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class KeyspaceCommandTest {
     private static final String MACHINES = " machines {id: 1 name: 'n1' health: 'up'}"
             + " machines {id: 2 name: 'n2' health: 'up' draining: true replicas: 1 room_bytes: 5000}";

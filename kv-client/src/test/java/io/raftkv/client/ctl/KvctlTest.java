@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Checks which requests and exit codes the command line's arguments lead to. */
+@Tag("slow")
 class KvctlTest {
     private final List<FakeServer> servers = new ArrayList<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -205,12 +207,16 @@ class KvctlTest {
 
     /** Runs the command in a separate process. */
     private static int shell(String jvmFlags, String command) throws Exception {
-        var line = "exec \"$0\" -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow " + jvmFlags
-                + " -cp \"$1\" " + Kvctl.class.getName() + " --command-timeout=60s " + command;
+        var line =
+                "exec \"$0\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow "
+                        + jvmFlags + " -cp \"$1\" " + Kvctl.class.getName() + " --command-timeout=60s " + command;
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        var shell = new ProcessBuilder("sh", "-c", line, java, System.getProperty("java.class.path")).inheritIO();
+        var shell = new ProcessBuilder("sh", "-c", line, java, System.getProperty("java.class.path"))
+                .redirectErrorStream(true);
         shell.environment().put("LC_ALL", "C.UTF-8");
-        return shell.start().waitFor();
+        var process = shell.start();
+        process.getInputStream().transferTo(System.out);
+        return process.waitFor();
     }
 
     @Test

@@ -39,10 +39,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests users who are identified by the certificate of their connection. The connections here only claim to have one. */
+@Tag("slow")
 class CertificateUsersTest {
     private static final String PASSWORD = "changeit";
 
@@ -147,6 +149,7 @@ class CertificateUsersTest {
         var keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
+                        "-J-XX:TieredStopAtLevel=1",
                         "-genkeypair",
                         "-alias",
                         "client",

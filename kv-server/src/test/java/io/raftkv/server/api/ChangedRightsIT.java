@@ -56,6 +56,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,6 +65,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Takes a client's permissions away, and then lets it make every call of the {@code .proto} files on every route: at a
  * member that knows the change, with calls that it has opened before, and at a member that has missed the change.
  */
+@Tag("slow")
 class ChangedRightsIT {
 
     private static final String EVENTS = "events";

@@ -60,6 +60,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -68,6 +69,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real connections to ports with a small budget, with either implementation of HTTP/2. */
 @ParameterizedClass
 @ValueSource(strings = {"lean", "grpc-netty"})
+@Tag("slow")
 class ChargedCallsTest {
 
     private static final int LIMIT = 24 << 20;

@@ -31,11 +31,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that executes forwarded calls, and a machine that forwards them as a suspended client lets it: without reading. */
+@Tag("slow")
 class ForwardedMemoryIT {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("key");

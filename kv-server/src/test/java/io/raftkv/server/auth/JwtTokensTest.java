@@ -30,9 +30,11 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class JwtTokensTest {
     private static final Duration TTL = Duration.ofMinutes(5);
     private static final Caller ANN = Caller.of("ann", 7);

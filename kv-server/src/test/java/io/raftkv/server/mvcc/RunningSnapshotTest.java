@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of a store on disk while it is written to, and the state of a member that installs them. */
+@Tag("slow")
 class RunningSnapshotTest {
     private static final int KEYS = 10_000;
     private static final int ENTRIES = 3 * KEYS;

@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** A server that cannot start exits with code 2 and one line that tells the operator what to change. */
 @Timeout(600)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class BadInputIT {
 
     private static final int REFUSED = 2;

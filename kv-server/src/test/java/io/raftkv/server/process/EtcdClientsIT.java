@@ -25,12 +25,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What programs written for etcd do with watches, leases, locks and elections, with etcd's clients for Java and Node. */
 @Timeout(600)
+@Tag("slow")
 class EtcdClientsIT {
 
     /** Long enough for busy machines to renew a lease in time. */

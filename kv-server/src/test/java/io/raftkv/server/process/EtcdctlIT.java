@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code script.sh} first with all endpoints and then with each of them, and finally {@code watch-lease-lock.sh}. Their
  * output is in the files next to them, without ids, terms and remaining times, and must be the same here.
  */
+@Tag("slow")
 class EtcdctlIT {
 
     private static final String RECORDED_WITH = "etcdctl version: 3.4.";

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A cluster of real processes replaces all its members over time while clients write. It grows, shrinks, loses a member
  * permanently, rebuilds another one, and transfers its leadership.
  */
+@Tag("slow")
 class MembershipIT {
 
     private static final int WRITERS = 8;

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * src/test/resources/data/README.md} explains how to run it.
  */
 @EnabledIfSystemProperty(named = RecordDataIT.COMMIT, matches = ".+")
+@Tag("slow")
 class RecordDataIT {
 
     static final String COMMIT = "raftkv.record.commit";

@@ -3,11 +3,13 @@ package io.raftkv.server.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An upgrade as operators do it: each server in turn is stopped with SIGTERM and restarted while clients write. */
+@Tag("slow")
 class RollingRestartIT {
 
     private static final int WRITERS = 4;

@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
 record ServerBuild(String classPath, List<String> jvmFlags) {
 
     private static final Path TARGET = Path.of("target").toAbsolutePath();
+    /** Without the slow tests, a class archive would cost more than it saves. */
+    private static final boolean STARTS_FEW_SERVERS = "!slow".equals(System.getProperty("raftkv.test.tags"));
+
     private static final ServerBuild UNDER_TEST = findTestedBuild();
 
     /** The tested build. */
@@ -34,7 +37,9 @@ record ServerBuild(String classPath, List<String> jvmFlags) {
             return tested.contains(TARGET.resolve("kv-server-").toString())
                     ? new ServerBuild(
                             installed(TARGET),
-                            List.of(classArchive(), "-Draftkv.native-dir=" + TARGET.resolve("native")))
+                            List.of(
+                                    STARTS_FEW_SERVERS ? "-Xshare:auto" : classArchive(),
+                                    "-Draftkv.native-dir=" + TARGET.resolve("native")))
                     : new ServerBuild(tested, List.of());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + TARGET, e);
@@ -105,11 +110,13 @@ record ServerBuild(String classPath, List<String> jvmFlags) {
     }
 
     private static void run(Path directory, List<String> command) throws IOException {
-        var builder = new ProcessBuilder(command).directory(directory.toFile()).inheritIO();
+        var builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         // Maven has just built what is tested, and the sources may have changed since.
         builder.environment().put("raftkv_accept_old_build", "yes");
-        requireSuccess(builder.start(), String.join(" ", command));
+        var process = builder.start();
+        process.getInputStream().transferTo(System.out);
+        requireSuccess(process, String.join(" ", command));
     }
 
     private static void requireSuccess(Process process, String what) {

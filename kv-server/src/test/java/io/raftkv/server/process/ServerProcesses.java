@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.opentest4j.TestAbortedException;
 
 /**
  * The servers of a test, and the directory below {@code target} with their data and output. All processes are ended
@@ -82,7 +83,7 @@ final class ServerProcesses implements BeforeAllCallback, BeforeEachCallback, Af
 
     @Override
     public void afterEach(ExtensionContext context) {
-        hasFailed |= context.getExecutionException().isPresent();
+        noteFailure(context);
         if (!areShared) {
             end();
         }
@@ -90,8 +91,19 @@ final class ServerProcesses implements BeforeAllCallback, BeforeEachCallback, Af
 
     @Override
     public void afterAll(ExtensionContext context) {
-        hasFailed |= context.getExecutionException().isPresent();
+        noteFailure(context);
         end();
+    }
+
+    private void noteFailure(ExtensionContext context) {
+        context.getExecutionException()
+                .filter(failure -> !(failure instanceof TestAbortedException))
+                .ifPresent(failure -> {
+                    hasFailed = true;
+                    var where = new AssertionError("the logs of the servers are " + outputs);
+                    where.setStackTrace(new StackTraceElement[0]);
+                    failure.addSuppressed(where);
+                });
     }
 
     private void end() {

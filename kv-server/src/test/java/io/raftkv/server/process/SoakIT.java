@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Randomly kills, pauses and restarts one server at a time while clients write and read. The logs are compacted so
  * often that returning servers need snapshots. Runs every night, and with {@code -Draftkv.soak.seconds=600 -Draftkv.soak.seed=N}.
  */
+@Tag("slow")
 class SoakIT {
 
     private static final int CLIENTS = 8;

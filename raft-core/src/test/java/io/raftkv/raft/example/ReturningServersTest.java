@@ -23,10 +23,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to a program that embeds the library when a server returns without its data, or at another address. */
+@Tag("slow")
 class ReturningServersTest {
 
     @TempDir

@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Negative control: a run that cannot be right must be found wrong, or no other one can be believed. */
 @ExtendWith(SilentNodes.class)
+@Tag("slow")
 class UnsafeDisksTest {
 
     private static final int SEEDS = 4;

@@ -19,12 +19,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Other services on the servers' own port. */
 @Timeout(600)
+@Tag("slow")
 class PeerChannelsTest {
 
     private static final MethodDescriptor<RaftProto.Hello, RaftProto.Hello> ECHO =

@@ -30,12 +30,14 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who has no certificate that is trusted neither hears nor is heard. */
 @Timeout(600)
+@Tag("slow")
 class PeerSecurityTest {
 
     private static final String LOOPBACK = "dns:localhost,ip:127.0.0.1";

@@ -25,11 +25,13 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Changes the members of a simulated cluster. Runs are killed before a request, while it is under way, or after it; leaders
  * are lost meanwhile, a member may be down for good, and new servers start late.
  */
+@Tag("slow")
 class InterruptedApplyTest {
     private static final int MACHINES = 7;
     private static final Duration PAUSE = Duration.ofMillis(500);

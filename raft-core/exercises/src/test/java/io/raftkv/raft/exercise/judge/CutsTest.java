@@ -11,9 +11,11 @@ import io.raftkv.raft.scenario.script.Catalogue;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The exercises are cut out of the core. These tests fail if a change of the core has left one of them behind. */
+@Tag("slow")
 class CutsTest {
 
     private static final List<Task> TASKS = Course.EXERCISES.stream()

@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Each check compiles a core, so a build tries only some. With {@code -Draftkv.exercises.all=true} it tries all. */
+@Tag("slow")
 class JudgeTest {
 
     private static final boolean TRIES_ALL = Boolean.getBoolean("raftkv.exercises.all");
