@@ -184,8 +184,9 @@ class BadInputIT {
     void logThatIsDamagedInTheMiddle() throws IOException {
         var member = member("n1");
         var server = start(alone(member));
-        try (var client =
-                new KvClient(KvClientConfig.of(List.of(member.endpoint())).requestTimeout(ServerProcess.PATIENCE))) {
+        try (var client = new KvClient(KvClientConfig.of(List.of(member.endpoint()))
+                .dialTimeout(ServerProcess.PATIENCE)
+                .requestTimeout(ServerProcess.PATIENCE))) {
             for (int i = 1; i <= 20; i++) {
                 client.put("key-" + i, "value-" + i);
             }

@@ -32,8 +32,9 @@ class RestartIT {
     @Timeout(600)
     void everythingAcknowledgedIsThereWhenAllServersWereKilledAtOnce() {
         try (var cluster = TestCluster.start(processes);
-                var client =
-                        new KvClient(KvClientConfig.of(cluster.endpoints()).requestTimeout(ServerProcess.PATIENCE))) {
+                var client = new KvClient(KvClientConfig.of(cluster.endpoints())
+                        .dialTimeout(ServerProcess.PATIENCE)
+                        .requestTimeout(ServerProcess.PATIENCE))) {
             var revisionOf = putAll(client);
             cluster.killAll();
 
@@ -56,7 +57,9 @@ class RestartIT {
 
     /** A member that has just started must not answer with an earlier state than before. */
     private static void requireEverythingInASerializableRead(Endpoint member) {
-        try (var client = new KvClient(KvClientConfig.of(List.of(member)).requestTimeout(ServerProcess.PATIENCE))) {
+        try (var client = new KvClient(KvClientConfig.of(List.of(member))
+                .dialTimeout(ServerProcess.PATIENCE)
+                .requestTimeout(ServerProcess.PATIENCE))) {
             var all = Get.of(KeyRange.prefix("key-")).consistency(Get.Consistency.SERIALIZABLE);
             assertThat(client.get(all).count()).isEqualTo(KEYS);
         }
