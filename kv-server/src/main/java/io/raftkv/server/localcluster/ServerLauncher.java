@@ -34,15 +34,15 @@ record ServerLauncher(Path script) {
     }
 
     /**
-     * Starts a server and appends its output to its log file. {@code nohup} keeps the server running when the terminal
-     * is closed. The process id stays the same, because both {@code nohup} and the script replace themselves with the
+     * Starts a server and appends its output to its log file. The server ignores SIGHUP, so it keeps running when
+     * the terminal is closed. The process id stays the same, because both the shell and the script replace themselves with the
      * next program.
      *
      * @param moreFlags additional flags
      */
     ServerProcess start(LocalMember member, List<LocalMember> all, Path clusterDir, String... moreFlags) {
         var command = new ArrayList<String>();
-        command.add("nohup");
+        command.addAll(List.of("sh", "-c", "trap '' HUP && exec \"$0\" \"$@\"")); // not every system has nohup
         command.add(script.toString());
         command.addAll(member.serverFlags(clusterDir, all));
         command.addAll(List.of(moreFlags));
