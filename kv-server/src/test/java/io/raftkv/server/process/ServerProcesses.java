@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -22,7 +23,12 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>In a static field, all tests of the class share the servers.
  */
-final class ServerProcesses implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+final class ServerProcesses
+        implements BeforeAllCallback,
+                BeforeEachCallback,
+                AfterEachCallback,
+                AfterAllCallback,
+                TestExecutionExceptionHandler {
 
     private static final int LINES_SHOWN = 40;
 
@@ -83,7 +89,7 @@ final class ServerProcesses implements BeforeAllCallback, BeforeEachCallback, Af
 
     @Override
     public void afterEach(ExtensionContext context) {
-        noteFailure(context);
+        hasFailed |= context.getExecutionException().isPresent();
         if (!areShared) {
             end();
         }
@@ -91,19 +97,16 @@ final class ServerProcesses implements BeforeAllCallback, BeforeEachCallback, Af
 
     @Override
     public void afterAll(ExtensionContext context) {
-        noteFailure(context);
+        hasFailed |= context.getExecutionException().isPresent();
         end();
     }
 
-    private void noteFailure(ExtensionContext context) {
-        context.getExecutionException()
-                .filter(failure -> !(failure instanceof TestAbortedException))
-                .ifPresent(failure -> {
-                    hasFailed = true;
-                    var where = new AssertionError("the logs of the servers are " + outputs);
-                    where.setStackTrace(new StackTraceElement[0]);
-                    failure.addSuppressed(where);
-                });
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
+        if (failure instanceof TestAbortedException || outputs.isEmpty()) {
+            throw failure;
+        }
+        throw new AssertionError(failure + "\nThe logs of the servers: " + outputs, failure);
     }
 
     private void end() {
