@@ -58,11 +58,11 @@ public record Folder(Path path, Exercise exercise) {
             @echo off
             rem Runs exercise.cmd of raft-kv for this folder. If raft-kv is somewhere else, set RAFTKV_HOME.
             setlocal
-            if not defined RAFTKV_HOME set "RAFTKV_HOME=%s"
-            set "RAFTKV_EXERCISE_COMMAND=%%~0"
-            set "RAFTKV_EXERCISE_DIR=%%~dp0."
-            call "%%RAFTKV_HOME%%\\raft-core\\bin\\exercise.cmd" %%*
-            exit /b %%errorlevel%%
+            if not defined RAFTKV_HOME set "RAFTKV_HOME=<home>"
+            set "RAFTKV_EXERCISE_COMMAND=%~0"
+            set "RAFTKV_EXERCISE_DIR=%~dp0."
+            call "%RAFTKV_HOME%\\raft-core\\bin\\exercise.cmd" %*
+            exit /b %errorlevel%
             """;
 
     /** The project in this directory, if it is one. */
@@ -100,7 +100,9 @@ public record Folder(Path path, Exercise exercise) {
         if (File.separatorChar == '\\') {
             files.put(
                     "exercise.cmd",
-                    WINDOWS_SCRIPT.formatted(home.toString().replace("%", "%%")).replace("\n", "\r\n"));
+                    WINDOWS_SCRIPT
+                            .replace("<home>", home.toString().replace("%", "%%"))
+                            .replace("\n", "\r\n"));
         }
         files.put(MARK, exercise.name() + "\n");
         for (var file : files.entrySet()) {
