@@ -3,17 +3,13 @@ package io.raftkv.raft.node;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
 import java.time.Duration;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that reaches a node from outside: time, threads, randomness, disk and network. A node uses nothing else, and
  * so a whole node runs in the simulator as it runs in production.
  */
-public interface Environment {
-
-    /** Monotonic time in nanoseconds from an arbitrary origin. Any thread may call it. */
-    long nanoTime();
+public interface Environment extends Scheduler {
 
     /**
      * How much sooner than usual the first election of this node may begin. That shortens the start of a cluster whose
@@ -32,9 +28,6 @@ public interface Environment {
         return 0;
     }
 
-    /** A source of random numbers; used by one thread. */
-    RandomGenerator random();
-
     /** The directory that the node owns. */
     Disk disk();
 
@@ -50,12 +43,4 @@ public interface Environment {
     default @Nullable Host host() {
         return null;
     }
-
-    /**
-     * A loop that calls {@code body} soon after it starts, and again whenever it is woken or the requested time has come;
-     * never concurrently.
-     *
-     * @param name what the loop does, for thread names and messages
-     */
-    Loop newLoop(String name, LoopBody body);
 }
