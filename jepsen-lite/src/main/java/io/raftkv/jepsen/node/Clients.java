@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.Operation;
+import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Recorder;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,25 +37,9 @@ final class Clients {
     /** A request that has been sent. */
     private record Sent(Client client, Request request, long at, Consumer<EventType> then) {}
 
-    private static final class Client {
-        final Node node;
-
-        /** How far its process number moves after an unknown outcome. */
-        final int step;
-
-        int process;
-        long lastId;
-        boolean isBusy;
-        boolean hasBegun;
-
-        Client(Node node, int process, int step) {
-            this.node = node;
-            this.process = process;
-            this.step = step;
-        }
-
+    private record Client(Node node, ClientProcess process) {
         String name() {
-            return "c" + (process + 1);
+            return "c" + (process.number() + 1);
         }
     }
 
@@ -65,7 +49,6 @@ final class Clients {
     private final NodeWorkload workload;
     private final Agenda agenda;
     private final Network network;
-    private final Recorder recorder;
     private final long timeoutNanos;
     private final List<Client> working = new ArrayList<>();
     private final List<Client> readers = new ArrayList<>();
@@ -83,16 +66,16 @@ final class Clients {
         this.workload = workload;
         this.agenda = agenda;
         this.network = network;
-        this.recorder = recorder;
         var latency = requireNonNull(plan.spec().program()).latency().mean();
         this.timeoutNanos = workload.timeout().plus(latency.multipliedBy(10)).toNanos();
         int clients = plan.spec().clients();
         int round = Operations.processesPerRound(clients);
         for (int i = 0; i < clients; i++) {
-            working.add(new Client(nodes.get(i % nodes.size()), i, round));
+            working.add(new Client(nodes.get(i % nodes.size()), new ClientProcess(recorder, i, round)));
         }
         for (int i = 0; i < nodes.size(); i++) {
-            readers.add(new Client(nodes.get(i), clients + i * round, nodes.size() * round));
+            readers.add(
+                    new Client(nodes.get(i), new ClientProcess(recorder, clients + i * round, nodes.size() * round)));
         }
     }
 
@@ -113,7 +96,7 @@ final class Clients {
         }
         agenda.at(at, () -> {
             var client = working.get(number);
-            if (!client.isBusy && plan.operations().include(new Operations.Start(at, number))) {
+            if (!client.process.waits() && plan.operations().include(new Operations.Start(at, number))) {
                 var request = workload.next(new NodeWorkload.Turn(number, turn * spec.clients() + number, random));
                 send(client, request, outcome -> {});
             }
@@ -145,16 +128,13 @@ final class Clients {
     }
 
     private void send(Client client, Request request, Consumer<EventType> then) {
-        client.hasBegun = true;
-        client.isBusy = true;
-        recorder.invoked(client.process, request);
+        client.process.invoke(request);
         var sent = new Sent(client, request, agenda.now(), then);
         if (!client.node.isRunning()) {
             finish(sent, null, new NotDoneException(client.node.name() + " is down"));
             return;
         }
-        var id = new RequestId(client.name(), ++client.lastId);
-        lastIds.put(id.client(), id.id());
+        var id = new RequestId(client.name(), lastIds.merge(client.name(), 1L, Long::sum));
         waiting.put(id, sent);
         network.request(
                 client.node,
@@ -162,7 +142,7 @@ final class Clients {
         agenda.after(timeoutNanos, () -> {
             if (waiting.remove(id) != null) {
                 givenUp.put(id, sent.at());
-                finish(sent, null, new TimeoutException("timed out"));
+                then.accept(client.process.timeOut());
             }
         });
     }
@@ -210,14 +190,7 @@ final class Clients {
     }
 
     private void finish(Sent sent, Attempt.@Nullable Answer answer, @Nullable Exception failure) {
-        var client = sent.client();
-        EventType outcome = recorder.completed(client.process, sent.request(), answer, failure);
-        client.isBusy = false;
-        if (outcome == EventType.INFO) {
-            client.process += client.step;
-            client.lastId = 0;
-        }
-        sent.then().accept(outcome);
+        sent.then().accept(sent.client().process.complete(answer, failure));
     }
 
     /** Faults cause such answers in correct programs, too, so they are no violation. */
@@ -253,6 +226,6 @@ final class Clients {
     }
 
     long neverBegun() {
-        return working.stream().filter(client -> !client.hasBegun).count();
+        return working.stream().filter(client -> client.process.began() == 0).count();
     }
 }

@@ -64,7 +64,7 @@ final class NodeRun implements Node.Surroundings {
     private final NodeFaults faults;
     private final Network network;
     private final Clients clients;
-    private final Workplace workplace;
+    private final NodeFiles files;
 
     private Timing timing = Timing.VIRTUAL;
     private long reportedAt = System.nanoTime();
@@ -81,7 +81,7 @@ final class NodeRun implements Node.Surroundings {
         this.faults = new NodeFaults(agenda, nodes, plan.spec().seed(), this::draw);
         this.network = new Network(agenda, nodes, plan.spec(), program.latency(), faults);
         this.clients = new Clients(plan, workload, nodes, agenda, network, recorder);
-        this.workplace = new Workplace(program.command(), nodes);
+        this.files = new NodeFiles(program.command(), nodes);
     }
 
     private void draw(MessageRow row) {
@@ -91,7 +91,7 @@ final class NodeRun implements Node.Surroundings {
     NodeResult run() {
         var findings = new ArrayList<TestResult.Finding>();
         Map<String, String> logs;
-        try (workplace) {
+        try (files) {
             try {
                 work();
                 var recovery = recover();
@@ -105,7 +105,7 @@ final class NodeRun implements Node.Surroundings {
             } catch (Breach breach) {
                 findings.add(new TestResult.Finding("protocol", verdict(breach)));
             }
-            logs = workplace.logs();
+            logs = files.logs();
         }
         var result = new TestResult(plan.spec(), plan.schedule(), recorder.history(), findings);
         var names = LongStream.rangeClosed(1, nodes.size() + 2L)
@@ -128,7 +128,7 @@ final class NodeRun implements Node.Surroundings {
     }
 
     private void keepWatch() {
-        workplace.checkLogs();
+        files.checkLogs();
         if (System.nanoTime() - reportedAt >= 10 * SECOND
                 && agenda.now() < plan.spec().time().toNanos()) {
             reportedAt = System.nanoTime();
@@ -227,7 +227,7 @@ final class NodeRun implements Node.Surroundings {
     }
 
     private Verdict verdict(Breach breach) {
-        var lines = workplace.logs().getOrDefault(breach.node(), "").lines().toList();
+        var lines = files.logs().getOrDefault(breach.node(), "").lines().toList();
         String log = lines.subList(Math.max(0, lines.size() - LINES_OF_LOG), lines.size()).stream()
                 .map(line -> "\n  " + breach.node() + " logged: " + Breach.quote(line.replace("\t", "    ")))
                 .collect(Collectors.joining());
@@ -242,7 +242,7 @@ final class NodeRun implements Node.Surroundings {
     @Override
     public ProcessBuilder command(Node node, int start) {
         var random = new SplittableRandom(plan.spec().seed() * 1_000_003 + start * 1_009L + node.id()).split();
-        return workplace.command(node, random.nextInt(1, Integer.MAX_VALUE));
+        return files.command(node, random.nextInt(1, Integer.MAX_VALUE));
     }
 
     @Override

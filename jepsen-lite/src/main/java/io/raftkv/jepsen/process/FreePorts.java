@@ -22,13 +22,13 @@ final class FreePorts {
 
     private FreePorts() {}
 
-    /** Different ports on which no program listens, reserved until the workplace is closed. */
-    static List<Integer> pick(int howMany, Workplace workplace) {
+    /** Different ports on which no program listens, reserved until the temporary directory is closed. */
+    static List<Integer> pick(int howMany, TempDirectory temp) {
         int start = ThreadLocalRandom.current().nextInt(BLOCKS);
         for (int i = 0; i < BLOCKS; i++) {
             int first = FIRST + (start + i) % BLOCKS * BLOCK;
             var free = freeFrom(first + 1, howMany);
-            if (free.size() == howMany && reserve(first, workplace)) {
+            if (free.size() == howMany && reserve(first, temp)) {
                 return free;
             }
         }
@@ -49,10 +49,10 @@ final class FreePorts {
         return free;
     }
 
-    private static boolean reserve(int port, Workplace workplace) {
+    private static boolean reserve(int port, TempDirectory temp) {
         try {
             var reservation = listen(port);
-            workplace.atEnd(() -> close(reservation));
+            temp.atEnd(() -> close(reservation));
             return true;
         } catch (IOException taken) {
             return false;

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 
 /**
  * Removes what killed testers left behind, for example after SIGKILL or an out-of-memory kill: the directory of a
- * {@link Workplace}, and small disks in it, which use memory until they are unmounted.
+ * {@link TempDirectory}, and small disks in it, which use memory until they are unmounted.
  */
 final class Leftovers {
 
-    private static final Pattern WORKPLACE = Pattern.compile(Workplace.PREFIX + "(\\d{1,18})-\\d+");
+    private static final Pattern NAME = Pattern.compile(TempDirectory.PREFIX + "(\\d{1,18})-\\d+");
 
     private Leftovers() {}
 
@@ -21,13 +21,13 @@ final class Leftovers {
      * Removes the leftovers. Anything that cannot be removed stays and does not prevent the test. A directory also
      * stays while the process id of its tester is in use again.
      *
-     * @param temporary the directory for workplaces
+     * @param temporary where temporary directories are created
      * @param progress receives a line about each
      */
     static void removeAll(Path temporary, Consumer<String> progress) {
         try (var left = Files.newDirectoryStream(temporary, Leftovers::isLeftover)) {
-            for (Path workplace : left) {
-                progress.accept(remove(workplace));
+            for (Path temp : left) {
+                progress.accept(remove(temp));
             }
         } catch (IOException e) {
             progress.accept("cannot search for leftovers of killed testers in " + temporary + ": " + e);
@@ -35,17 +35,17 @@ final class Leftovers {
     }
 
     private static boolean isLeftover(Path path) {
-        var name = WORKPLACE.matcher(path.getFileName().toString());
+        var name = NAME.matcher(path.getFileName().toString());
         return name.matches() && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty();
     }
 
-    private static String remove(Path workplace) {
+    private static String remove(Path temp) {
         try {
-            SmallDisks.unmountLeftIn(workplace);
-            Workplace.delete(workplace);
-            return "removed " + workplace + ", left by a killed tester";
+            SmallDisks.unmountLeftIn(temp);
+            TempDirectory.delete(temp);
+            return "removed " + temp + ", left by a killed tester";
         } catch (IOException | UncheckedIOException | HarnessException refused) {
-            return "cannot remove " + workplace + ", left by a killed tester: " + refused.getMessage();
+            return "cannot remove " + temp + ", left by a killed tester: " + refused.getMessage();
         }
     }
 }

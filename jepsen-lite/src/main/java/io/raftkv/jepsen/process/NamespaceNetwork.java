@@ -30,18 +30,18 @@ final class NamespaceNetwork implements Network {
     }
 
     /**
-     * Creates the namespaces. The workplace removes them at its end.
+     * Creates the namespaces. The temporary directory removes them at its end.
      *
      * @throws HarnessException if this is not root on Linux, or a tool is missing
      */
-    static NamespaceNetwork create(List<Place> servers, Workplace workplace) {
+    static NamespaceNetwork create(List<Place> servers, TempDirectory temp) {
         requireRoot();
         var network = new NamespaceNetwork(servers, ProcessHandle.current().pid());
         Shell.run("ip", "link", "add", network.bridge, "type", "bridge");
-        workplace.atEnd(() -> Shell.run("ip", "link", "delete", network.bridge));
+        temp.atEnd(() -> Shell.run("ip", "link", "delete", network.bridge));
         Shell.run("ip", "address", "add", network.prefix + TESTER + "/24", "dev", network.bridge);
         Shell.run("ip", "link", "set", network.bridge, "up");
-        servers.forEach(server -> network.add(server, workplace));
+        servers.forEach(server -> network.add(server, temp));
         return network;
     }
 
@@ -57,11 +57,11 @@ final class NamespaceNetwork implements Network {
         }
     }
 
-    private void add(Place server, Workplace workplace) {
+    private void add(Place server, TempDirectory temp) {
         String name = namespace(server);
         String outside = bridge + "v" + server.id();
         Shell.run("ip", "netns", "add", name);
-        workplace.atEnd(() -> Shell.run("ip", "netns", "delete", name));
+        temp.atEnd(() -> Shell.run("ip", "netns", "delete", name));
         Shell.run("ip", "link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", name);
         Shell.run("ip", "link", "set", outside, "master", bridge, "up");
         inside(server, "ip", "address", "add", host(server) + "/24", "dev", "eth0");
@@ -178,6 +178,6 @@ final class NamespaceNetwork implements Network {
 
     @Override
     public void close() {
-        // The workplace removes everything that was created.
+        // The temporary directory removes everything that was created.
     }
 }

@@ -20,23 +20,23 @@ record Place(long id, String host, int clientPort, int peerPort, Path directory)
     static final String LOOPBACK = "127.0.0.1";
 
     /** Places for new servers, with free ports. */
-    static List<Place> onLoopback(int howMany, Workplace workplace) {
-        var ports = FreePorts.pick(2 * howMany, workplace);
+    static List<Place> onLoopback(int howMany, TempDirectory temp) {
+        var ports = FreePorts.pick(2 * howMany, temp);
         return IntStream.range(0, howMany)
                 .mapToObj(i -> new Place(
                         i + 1,
                         LOOPBACK,
                         ports.get(2 * i),
                         ports.get(2 * i + 1),
-                        workplace.directory().resolve("n" + (i + 1))))
+                        temp.path().resolve("n" + (i + 1))))
                 .toList();
     }
 
     /** The places of servers that already run. */
-    static List<Place> of(List<Endpoint> endpoints, Workplace workplace) {
+    static List<Place> of(List<Endpoint> endpoints, TempDirectory temp) {
         return IntStream.range(0, endpoints.size())
                 .mapToObj(i -> new Place(
-                        i + 1, endpoints.get(i).host(), endpoints.get(i).port(), 0, workplace.directory()))
+                        i + 1, endpoints.get(i).host(), endpoints.get(i).port(), 0, temp.path()))
                 .toList();
     }
 

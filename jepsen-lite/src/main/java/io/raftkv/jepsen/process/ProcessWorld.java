@@ -9,7 +9,9 @@ import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestResult;
@@ -50,7 +52,7 @@ public final class ProcessWorld {
     private final TestSpec spec;
     private final Schedule schedule;
     private final Consumer<String> progress;
-    private final Workplace workplace;
+    private final TempDirectory temp;
     private final List<Place> places;
     private final Network network;
     private final RealServers servers;
@@ -61,32 +63,32 @@ public final class ProcessWorld {
             Thread.ofPlatform().name("nemesis").daemon().factory());
     private final Workload workload;
     private final Recorder recorder;
-    private final List<ProcessClient> clients = new ArrayList<>();
+    private final List<ClientThread> clients = new ArrayList<>();
     private final Set<String> struck = ConcurrentHashMap.newKeySet();
     private final Queue<Step> missedMoments = new ConcurrentLinkedQueue<>();
     private final Queue<String> failedInjections = new ConcurrentLinkedQueue<>();
     private final long begun;
 
     private ProcessWorld(
-            TestSpec spec, Schedule schedule, ProcessOptions options, Consumer<String> progress, Workplace workplace) {
+            TestSpec spec, Schedule schedule, ProcessOptions options, Consumer<String> progress, TempDirectory temp) {
         this.spec = spec;
         this.schedule = schedule;
         this.progress = progress;
-        this.workplace = workplace;
+        this.temp = temp;
         this.workload = Workloads.create(spec.workload());
         boolean mayGrow = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.Members);
         this.places = options.program() instanceof Program.Running(var endpoints)
-                ? Place.of(endpoints, workplace)
-                : Place.onLoopback(spec.nodes() + (mayGrow ? NEWCOMERS : 0), workplace);
+                ? Place.of(endpoints, temp)
+                : Place.onLoopback(spec.nodes() + (mayGrow ? NEWCOMERS : 0), temp);
         this.network = networkOf(options);
-        workplace.atEnd(network::close);
+        temp.atEnd(network::close);
         var clocks = clocksOf(options);
         var disks = disksOf(options.program());
         this.servers = new RealServers(options, network, clocks, places, spec.nodes(), workload.rootPassword());
-        workplace.atEnd(servers::close);
+        temp.atEnd(servers::close);
         var service = new ServiceFaults(servers, network, executor);
-        workplace.atEnd(service::endBadClients);
-        workplace.atEnd(executor::shutdownNow);
+        temp.atEnd(service::endBadClients);
+        temp.atEnd(executor::shutdownNow);
         this.nemesis = new ProcessNemesis(
                 servers,
                 network,
@@ -98,7 +100,7 @@ public final class ProcessWorld {
                 broken -> failedInjections.add("a fault failed after its injection: " + broken.getMessage()));
         this.recovery = new Recovery(servers);
         this.moments = momentsOf(places);
-        workplace.atEnd(moments::close);
+        temp.atEnd(moments::close);
         this.begun = System.nanoTime();
         this.recorder = new Recorder(() -> System.nanoTime() - begun);
     }
@@ -127,11 +129,11 @@ public final class ProcessWorld {
         }
         Leftovers.removeAll(Path.of(System.getProperty("java.io.tmpdir")), progress);
         var keepsLogs = new AtomicBoolean(!onlyLogsOfViolation);
-        try (var workplace = Workplace.open()) {
+        try (var temp = TempDirectory.open()) {
             if (options.logs() != null) {
-                workplace.keepLogs(options.logs(), keepsLogs::get);
+                temp.keepLogs(options.logs(), keepsLogs::get);
             }
-            TestResult result = new ProcessWorld(spec, schedule, options, progress, workplace).run();
+            TestResult result = new ProcessWorld(spec, schedule, options, progress, temp).run();
             keepsLogs.compareAndSet(false, result.isViolated());
             return result;
         }
@@ -139,9 +141,9 @@ public final class ProcessWorld {
 
     /** The names of the nemeses whose faults are all possible with these servers. Starts no server. */
     static List<String> possibleFaults(ProcessOptions options) {
-        try (var workplace = Workplace.open()) {
+        try (var temp = TempDirectory.open()) {
             var any = TestSpec.of("register", "none", 1).time(Duration.ofMinutes(10));
-            var nemesis = new ProcessWorld(any, Schedule.NONE, options, line -> {}, workplace).nemesis;
+            var nemesis = new ProcessWorld(any, Schedule.NONE, options, line -> {}, temp).nemesis;
             return Stream.concat(Nemeses.all().stream(), Nemeses.ofProcesses().stream())
                     .map(Nemesis::name)
                     .filter(name -> any.nemesis(name).schedule().steps().stream()
@@ -163,8 +165,8 @@ public final class ProcessWorld {
 
     private Network networkOf(ProcessOptions options) {
         return switch (options.network()) {
-            case PROXY -> new ProxyNetwork(options.program(), places, workplace.directory());
-            case NAMESPACES -> NamespaceNetwork.create(places, workplace);
+            case PROXY -> new ProxyNetwork(options.program(), places, temp.path());
+            case NAMESPACES -> NamespaceNetwork.create(places, temp);
         };
     }
 
@@ -172,7 +174,7 @@ public final class ProcessWorld {
         return switch (options.clocks()) {
             case SERVER -> {
                 var http = HttpClient.newHttpClient();
-                workplace.atEnd(http::shutdownNow);
+                temp.atEnd(http::shutdownNow);
                 yield new ServerClocks(options.program(), network, http);
             }
             case FAKETIME -> new FaketimeClocks();
@@ -181,7 +183,7 @@ public final class ProcessWorld {
 
     private MomentWatch momentsOf(List<Place> places) {
         var http = HttpClient.newHttpClient();
-        workplace.atEnd(http::shutdownNow);
+        temp.atEnd(http::shutdownNow);
         return new MomentWatch(
                 places.stream()
                         .map(place -> new Onlooker(network.testerAddress(place), http))
@@ -191,9 +193,7 @@ public final class ProcessWorld {
 
     private SmallDisks disksOf(Program program) {
         boolean areFilled = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.DiskFull);
-        return areFilled && SmallDisks.objection(program).isEmpty()
-                ? SmallDisks.make(places, workplace)
-                : SmallDisks.NONE;
+        return areFilled && SmallDisks.objection(program).isEmpty() ? SmallDisks.make(places, temp) : SmallDisks.NONE;
     }
 
     private TestResult run() {
@@ -212,7 +212,7 @@ public final class ProcessWorld {
         }
         findings.add(new Finding("injection", injection()));
         var history = recorder.history();
-        ServerTraces.writeFaults(workplace.directory(), begun, history);
+        ServerTraces.writeFaults(temp.path(), begun, history);
         long idle = clients.stream().filter(client -> client.began() == 0).count();
         Verdict happened = Examination.happened(history, schedule, struck::contains);
         Verdict asPlanned = Examination.asPlanned(Plan.of(spec, schedule), idle);
@@ -255,7 +255,7 @@ public final class ProcessWorld {
         for (int number = 0; number < spec.clients(); number++) {
             var client = client(number, places);
             clients.add(client);
-            workplace.atEnd(client::stop);
+            temp.atEnd(client::stop);
             threads.add(Thread.ofPlatform()
                     .name("client-" + number)
                     .daemon()
@@ -267,7 +267,7 @@ public final class ProcessWorld {
             nemesis.healAll();
             recorder.healed();
         });
-        clients.forEach(ProcessClient::stop);
+        clients.forEach(ClientThread::stop);
         threads.forEach(ProcessWorld::join);
         progress.accept(
                 "everything is healed; waiting until all members agree, " + Recovery.LIMIT.toSeconds() + " s at most");
@@ -320,17 +320,16 @@ public final class ProcessWorld {
         }
     }
 
-    private ProcessClient client(int number, List<Place> asked) {
+    private ClientThread client(int number, List<Place> asked) {
         List<Store> stores = asked.stream()
                 .<Store>map(
-                        place -> new GrpcStore(channel(number, place), ProcessClient.TIMEOUT_NANOS, servers.program()))
+                        place -> new GrpcStore(channel(number, place), ClientThread.TIMEOUT_NANOS, servers.program()))
                 .toList();
-        return new ProcessClient(
+        return new ClientThread(
                 number,
-                spec.clients() + 1,
+                new ClientProcess(recorder, number, Operations.processesPerRound(spec.clients())),
                 workload,
                 new SplittableRandom(spec.seed() * 1_000_003 + number),
-                recorder,
                 stores,
                 server -> servers.incarnation(asked.get(server).id()));
     }
@@ -342,7 +341,7 @@ public final class ProcessWorld {
                 .disableServiceConfigLookUp()
                 .disableRetry()
                 .build();
-        workplace.atEnd(channel::shutdownNow);
+        temp.atEnd(channel::shutdownNow);
         return channel;
     }
 
@@ -355,7 +354,7 @@ public final class ProcessWorld {
                         .formatted(
                                 spec.time().toSeconds() - TimeUnit.NANOSECONDS.toSeconds(end - now),
                                 spec.time().toSeconds(),
-                                clients.stream().mapToLong(ProcessClient::began).sum()));
+                                clients.stream().mapToLong(ClientThread::began).sum()));
                 speak += TIME_TO_SPEAK.toNanos();
             }
             Recovery.pause(Duration.ofNanos(Math.min(end, speak) - now));

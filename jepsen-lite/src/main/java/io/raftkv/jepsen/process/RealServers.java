@@ -218,7 +218,7 @@ final class RealServers implements Cluster, AutoCloseable {
         wanted.add(id);
         leaving.remove(id);
         newcomers.add(id);
-        Workplace.delete(place(id).data());
+        TempDirectory.delete(place(id).data());
         startAsNewcomer(id);
     }
 
@@ -241,7 +241,7 @@ final class RealServers implements Cluster, AutoCloseable {
     void retire(long id) {
         wanted.remove(id);
         kill(id);
-        Workplace.delete(place(id).data());
+        TempDirectory.delete(place(id).data());
     }
 
     private List<String> initialFlags(List<Place> members, String state) {

@@ -54,12 +54,12 @@ final class SmallDisks {
     }
 
     /**
-     * Creates empty disks, before the servers start. The workplace removes them at its end, after everything that is
+     * Creates empty disks, before the servers start. The temporary directory removes them at its end, after everything that is
      * registered with it later.
      *
      * @throws HarnessException if the system refuses, as it does to root in most containers
      */
-    static SmallDisks make(List<Place> places, Workplace workplace) {
+    static SmallDisks make(List<Place> places, TempDirectory temp) {
         for (Place place : places) {
             try {
                 Files.createDirectories(place.directory());
@@ -67,7 +67,7 @@ final class SmallDisks {
                 throw new HarnessException("cannot make " + place.directory() + ": " + e, e);
             }
             Shell.run("mount", "-t", KIND, "-o", "mode=0700,size=" + SIZE_BYTES, NAME, path(place));
-            workplace.atEnd(() -> Shell.run("umount", path(place)));
+            temp.atEnd(() -> Shell.run("umount", path(place)));
         }
         return new SmallDisks(places);
     }
@@ -77,8 +77,8 @@ final class SmallDisks {
      *
      * @throws HarnessException if the system refuses, for example because a server is still running there
      */
-    static void unmountLeftIn(Path workplace) throws IOException {
-        try (var places = Files.newDirectoryStream(workplace, Files::isDirectory)) {
+    static void unmountLeftIn(Path temp) throws IOException {
+        try (var places = Files.newDirectoryStream(temp, Files::isDirectory)) {
             for (Path place : places) {
                 if (isSmallDisk(Files.getFileStore(place))) {
                     Shell.run("umount", place.toString());

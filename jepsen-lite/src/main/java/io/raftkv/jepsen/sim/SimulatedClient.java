@@ -1,8 +1,7 @@
 package io.raftkv.jepsen.sim;
 
-import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.run.Operations;
-import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Behaviour;
 import io.raftkv.jepsen.workload.Invocation;
@@ -10,9 +9,7 @@ import io.raftkv.jepsen.workload.NotDoneException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.Fault.ClientLinks.Way;
 import io.raftkv.raft.sim.Simulation;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -22,15 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client, which performs one operation at a time over the {@link ClientNetwork}. Messages are also lost when the
- * server is down. As in Jepsen, the client continues under another process number after an unknown outcome or a restart
- * of its server, because the guarantees of a session end with its connection.
+ * server is down.
  */
 final class SimulatedClient<A extends Invocation> {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final int client;
-    private final int processesPerRound;
+    private final ClientProcess process;
     private final Behaviour<A> behaviour;
     private final Simulation simulation;
     private final Servers<A> servers;
@@ -39,7 +35,6 @@ final class SimulatedClient<A extends Invocation> {
     private final Supplier<List<Long>> asked;
 
     private final ClientNetwork links;
-    private final Recorder recorder;
     private final AnswerWatch answers;
     private final Surroundings surroundings;
 
@@ -52,40 +47,26 @@ final class SimulatedClient<A extends Invocation> {
     private final RandomGenerator choices;
     private final RandomGenerator network;
 
-    private int process;
-
-    /**
-     * For each place in the list of servers, the node to which the client was last connected. A restarted server is
-     * another node.
-     */
-    private final Map<Integer, RaftNode<?>> connections = new HashMap<>();
-
     /** The place of the server that the client always uses, if it is loyal; negative until the first request. */
     private int home = -1;
 
-    private @Nullable A underWay;
-    private long began;
-
     SimulatedClient(
             int client,
-            int processesPerRound,
+            ClientProcess process,
             Behaviour<A> behaviour,
             Simulation simulation,
             Servers<A> servers,
             Supplier<List<Long>> asked,
             ClientNetwork links,
-            Recorder recorder,
             AnswerWatch answers,
             Surroundings surroundings) {
         this.client = client;
-        this.processesPerRound = processesPerRound;
         this.behaviour = behaviour;
-        this.process = client;
+        this.process = process;
         this.simulation = simulation;
         this.servers = servers;
         this.asked = asked;
         this.links = links;
-        this.recorder = recorder;
         this.answers = answers;
         this.surroundings = surroundings;
         this.pauses = simulation.random("pauses of client " + client);
@@ -93,14 +74,8 @@ final class SimulatedClient<A extends Invocation> {
         this.network = simulation.random("network of client " + client);
     }
 
-    /** Whether an operation is in progress. */
-    boolean waits() {
-        return underWay != null;
-    }
-
-    /** The number of operations begun so far. */
-    long began() {
-        return began;
+    ClientProcess process() {
+        return process;
     }
 
     /**
@@ -115,7 +90,7 @@ final class SimulatedClient<A extends Invocation> {
             // Drawn even if the operation is left out, so that leaving it out does not change later ones.
             A operation = behaviour.next(choices, client);
             int place = choosePlace();
-            if (underWay == null && operations.include(new Operations.Start(simulation.now(), client))) {
+            if (!process.waits() && operations.include(new Operations.Start(simulation.now(), client))) {
                 var unused = begin(operation, place);
             }
             keepAsking(endNanos, rate, operations);
@@ -139,7 +114,7 @@ final class SimulatedClient<A extends Invocation> {
             private boolean succeeded;
         };
         return () -> {
-            if (!progress.succeeded && underWay == null) {
+            if (!progress.succeeded && !process.waits()) {
                 var unused = begin(operation, choosePlace()).thenRun(() -> progress.succeeded = true);
             }
             return progress.succeeded;
@@ -148,17 +123,12 @@ final class SimulatedClient<A extends Invocation> {
 
     /** Begins an operation. The result completes with the answer if it arrives in time. */
     private CompletableFuture<Answer> begin(A operation, int place) {
-        began++;
-        underWay = operation;
         long server = asked.get().get(place);
         var node = nodeOf(server);
-        var former = node == null ? connections.remove(place) : connections.put(place, node);
-        if (former != null && !former.equals(node)) {
-            process += processesPerRound;
-        }
-        recorder.invoked(process, operation);
+        process.connect(place, node);
+        process.invoke(operation);
         var outcome = new CompletableFuture<Answer>();
-        int asker = process;
+        int asker = process.number();
         long invoked = simulation.now();
         carry(Way.REQUESTS, () -> {
             CompletableFuture<Answer> answer;
@@ -173,10 +143,8 @@ final class SimulatedClient<A extends Invocation> {
         });
         simulation.schedule(surroundings.patience().toNanos(), () -> {
             if (!outcome.isDone()) {
-                underWay = null;
-                recorder.timedOut(process, operation);
+                process.timeOut();
                 behaviour.ended(client, operation, null);
-                process += processesPerRound;
                 outcome.cancel(false);
             }
         });
@@ -193,10 +161,7 @@ final class SimulatedClient<A extends Invocation> {
         if (outcome.isDone()) {
             return;
         }
-        underWay = null;
-        if (recorder.completed(process, operation, answer, failure) == EventType.INFO) {
-            process += processesPerRound;
-        }
+        process.complete(answer, failure);
         behaviour.ended(client, operation, answer);
         if (answer != null) {
             outcome.complete(answer);

@@ -5,6 +5,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.run.Operations;
@@ -161,13 +162,12 @@ public final class SimulatedRun<A extends Invocation> {
     private SimulatedClient<A> client(int number, int count, Supplier<List<Long>> asked) {
         return new SimulatedClient<>(
                 number,
-                Operations.processesPerRound(count),
+                new ClientProcess(recorder, number, Operations.processesPerRound(count)),
                 behaviour,
                 simulation,
                 servers,
                 asked,
                 clientNetwork,
-                recorder,
                 answers,
                 surroundings);
     }
@@ -301,7 +301,8 @@ public final class SimulatedRun<A extends Invocation> {
             return refusal;
         }
         long healedAt = simulation.now();
-        if (!recovery.await(() -> clients.stream().noneMatch(SimulatedClient::waits) && recovery.membersAgree())) {
+        if (!recovery.await(
+                () -> clients.stream().noneMatch(client -> client.process().waits()) && recovery.membersAgree())) {
             if (recovery.hasLostTooMuch()) {
                 return Recovery.LOST_TOO_MUCH;
             }
@@ -389,7 +390,7 @@ public final class SimulatedRun<A extends Invocation> {
 
     /** The number of clients that never began an operation. */
     public long idleClients() {
-        return clients.stream().filter(client -> client.began() == 0).count();
+        return clients.stream().filter(client -> client.process().began() == 0).count();
     }
 
     /** The verdict of the checker on the history. */

@@ -34,13 +34,13 @@ class BadClientsTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-    private final Workplace workplace = Workplace.open();
+    private final TempDirectory temp = TempDirectory.open();
     private final Traffic traffic = Traffic.withoutChanges();
     private final List<Event> events = new ArrayList<>();
 
     @AfterEach
     void stopServers() {
-        workplace.close();
+        temp.close();
     }
 
     @Test
@@ -81,7 +81,7 @@ class BadClientsTest {
     @EnumSource
     void faultHitsAServerThatServes(Kind kind) throws IOException, InterruptedException {
         var hit = new CountDownLatch(1);
-        workplace.atEnd(BadClients.start(kind, server(Status.OK), traffic, hit::countDown)::close);
+        temp.atEnd(BadClients.start(kind, server(Status.OK), traffic, hit::countDown)::close);
 
         hit.await();
     }
@@ -130,7 +130,7 @@ class BadClientsTest {
                 })
                 .build()
                 .start();
-        workplace.atEnd(server::shutdownNow);
+        temp.atEnd(server::shutdownNow);
         return new InetSocketAddress(LOOPBACK, server.getPort());
     }
 }

@@ -69,7 +69,7 @@ class ClientMemoryIT {
         }
     }
 
-    private final Workplace workplace = Workplace.open();
+    private final TempDirectory temp = TempDirectory.open();
     private final Map<Place, ServerProcess> servers = new LinkedHashMap<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final CountDownLatch end = new CountDownLatch(1);
@@ -77,7 +77,7 @@ class ClientMemoryIT {
     @AfterEach
     void stopEverything() {
         end.countDown();
-        workplace.close();
+        temp.close();
     }
 
     @Test
@@ -96,8 +96,8 @@ class ClientMemoryIT {
     }
 
     private void assertOrdinaryClientsAreServed(String name, int serverCount, String heap) throws Exception {
-        workplace.keepLogs(LOGS.resolve(name), () -> true);
-        List<Place> places = Place.onLoopback(serverCount, workplace);
+        temp.keepLogs(LOGS.resolve(name), () -> true);
+        List<Place> places = Place.onLoopback(serverCount, temp);
         places.forEach(place -> start(place, places, heap));
         Place asked = addSecondKeyspace(places);
         var keyspaces = List.of(connect(asked, "default"), connect(asked, SECOND));
@@ -107,7 +107,7 @@ class ClientMemoryIT {
             for (Kind kind : Kind.values()) {
                 var address = new InetSocketAddress(asked.host(), asked.clientPort());
                 var clients = BadClients.start(kind, address, keyspace.traffic(), () -> {});
-                workplace.atEnd(clients::close);
+                temp.atEnd(clients::close);
                 keyspace.bad().add(clients);
             }
             keyspace.ordinary().forEach(client -> threads.add(repeat(BETWEEN_TURNS, client::takeTurn)));
@@ -147,7 +147,7 @@ class ClientMemoryIT {
             command.add("--election-timeout=10000"); // an election on a busy machine would fail requests
         }
         var server = ServerProcess.start(command, Map.of("RAFTKV_JAVA_OPTS", heap + " " + MORE_FLAGS), place.log());
-        workplace.atEnd(server::kill);
+        temp.atEnd(server::kill);
         servers.put(place, server);
     }
 
@@ -198,7 +198,7 @@ class ClientMemoryIT {
         var ordinary = new ArrayList<OrdinaryClient>();
         for (Protocol protocol : List.of(Protocol.GRPC, Protocol.JSON_HTTP1)) {
             var client = new OrdinaryClient(server, name, protocol);
-            workplace.atEnd(client::close);
+            temp.atEnd(client::close);
             client.begin();
             ordinary.add(client);
         }

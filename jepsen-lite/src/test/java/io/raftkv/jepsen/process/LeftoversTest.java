@@ -20,7 +20,7 @@ class LeftoversTest {
 
     @Test
     void whatATesterLeftThatIsGoneIsPutAwayAndTold() throws Exception {
-        Path left = workplaceOf(processThatIsGone());
+        Path left = tempOf(processThatIsGone());
         Files.writeString(Files.createDirectory(left.resolve("n1")).resolve("log"), "data");
 
         Leftovers.removeAll(temporary, told::add);
@@ -32,7 +32,7 @@ class LeftoversTest {
     @Test
     void smallDisksThatWereLeftAreUnmounted() throws Exception {
         assumeTrue(Shell.isRootOnLinux() && Shell.knows("mount"), "needs root on Linux, to mount small disks");
-        Path left = workplaceOf(processThatIsGone());
+        Path left = tempOf(processThatIsGone());
         Path disk = Files.createDirectory(left.resolve("n1"));
         Shell.run("mount", "-t", "tmpfs", "-o", "size=1m", "jepsen-lite", disk.toString());
         Files.writeString(disk.resolve("file"), "data");
@@ -45,10 +45,9 @@ class LeftoversTest {
 
     @Test
     void whatBelongsToATesterThatRunsOrToNobodyKnownStays() throws IOException {
-        try (var ofThisOne = Workplace.open()) {
-            Path own = Files.createDirectory(
-                    temporary.resolve(ofThisOne.directory().getFileName()));
-            Path unknown = Files.createDirectory(temporary.resolve(Workplace.PREFIX + "reports"));
+        try (var ofThisOne = TempDirectory.open()) {
+            Path own = Files.createDirectory(temporary.resolve(ofThisOne.path().getFileName()));
+            Path unknown = Files.createDirectory(temporary.resolve(TempDirectory.PREFIX + "reports"));
 
             Leftovers.removeAll(temporary, told::add);
 
@@ -58,8 +57,8 @@ class LeftoversTest {
         }
     }
 
-    private Path workplaceOf(long tester) throws IOException {
-        return Files.createTempDirectory(temporary, Workplace.PREFIX + tester + "-");
+    private Path tempOf(long tester) throws IOException {
+        return Files.createTempDirectory(temporary, TempDirectory.PREFIX + tester + "-");
     }
 
     private static long processThatIsGone() throws IOException, InterruptedException {

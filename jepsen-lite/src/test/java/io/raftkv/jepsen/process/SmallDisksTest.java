@@ -24,8 +24,8 @@ class SmallDisksTest {
     void fullDiskHasTheServersReserveAndTheRoomThatWasGivenAndIsUsableAgainAfterwards() throws IOException {
         assumeTrue(Shell.isRootOnLinux() && Shell.knows("mount"), "needs root on Linux, to mount small disks");
         Place place = place();
-        try (var workplace = Workplace.open()) {
-            SmallDisks disks = SmallDisks.make(List.of(place), workplace);
+        try (var temp = TempDirectory.open()) {
+            SmallDisks disks = SmallDisks.make(List.of(place), temp);
             Files.createDirectories(place.data());
             Path file = Files.write(place.data().resolve("file"), new byte[3 * MIB]);
 

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of one run, and the clean-up after it, in reverse order and also if the user interrupts the run. Any thread
+ * The temporary files of one run, and the clean-up after it, in reverse order and also if the user interrupts the run. Any thread
  * may call it.
  */
-final class Workplace implements AutoCloseable {
+public final class TempDirectory implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Workplace.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TempDirectory.class);
 
     /** The prefix of the directory's name, before the process id of the tester; see {@link Leftovers}. */
     static final String PREFIX = "jepsen-lite-";
@@ -27,25 +27,41 @@ final class Workplace implements AutoCloseable {
     private final Deque<Runnable> duties = new ArrayDeque<>();
     private final Thread hook = new Thread(this::cleanUp, "clean up");
     private boolean closed;
+    private volatile boolean wasShutDown;
 
-    private Workplace(Path directory) {
+    private TempDirectory(Path directory) {
         this.directory = directory;
     }
 
-    /** Creates an empty directory, which is deleted at the end. */
-    static Workplace open() {
+    /** Creates an empty directory for real servers, which is deleted at the end. */
+    static TempDirectory open() {
+        return open(PREFIX + ProcessHandle.current().pid() + "-");
+    }
+
+    /**
+     * The same with another prefix of its name.
+     *
+     * @throws HarnessException if that fails, or the JVM is shutting down
+     */
+    public static TempDirectory open(String prefix) {
+        TempDirectory temp;
         try {
-            long tester = ProcessHandle.current().pid();
-            var place = new Workplace(Files.createTempDirectory(PREFIX + tester + "-"));
-            place.atEnd(() -> delete(place.directory));
-            Runtime.getRuntime().addShutdownHook(place.hook);
-            return place;
+            temp = new TempDirectory(Files.createTempDirectory(prefix));
         } catch (IOException e) {
             throw new HarnessException("cannot make a directory for the servers: " + e, e);
         }
+        temp.atEnd(() -> delete(temp.directory));
+        try {
+            Runtime.getRuntime().addShutdownHook(temp.hook);
+        } catch (IllegalStateException shuttingDown) {
+            temp.cleanUp();
+            throw new HarnessException("the run was stopped", shuttingDown);
+        }
+        return temp;
     }
 
-    Path directory() {
+    /** The directory. */
+    public Path path() {
         return directory;
     }
 
@@ -53,7 +69,7 @@ final class Workplace implements AutoCloseable {
      * Registers an action for the end, which runs before those registered earlier. If the end is past, the action runs
      * at once.
      */
-    void atEnd(Runnable duty) {
+    public void atEnd(Runnable duty) {
         synchronized (this) {
             if (!closed) {
                 duties.push(duty);
@@ -127,7 +143,12 @@ final class Workplace implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
-            // The JVM is shutting down, and the hook finds nothing left to do.
+            wasShutDown = true; // the hook finds nothing left to do
         }
+    }
+
+    /** Whether {@link #close} has found the JVM shutting down, for example after Ctrl-C. */
+    public boolean wasShutDown() {
+        return wasShutDown;
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import io.raftkv.jepsen.history.EventType;
-import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workload;
@@ -11,17 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One client, which performs one operation at a time. As in Jepsen, it continues under another process number after an
- * unknown outcome or a restart of its server. One thread runs it; any thread may call {@link #began} and {@link #stop}.
- */
-final class ProcessClient {
+/** Drives a {@link ClientProcess} in real time. One thread runs it; any thread may call {@link #began} and {@link #stop}. */
+final class ClientThread {
 
     /** How long a client waits for an answer. */
     static final long TIMEOUT_NANOS = 2_000_000_000L;
@@ -29,10 +26,9 @@ final class ProcessClient {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final int client;
-    private final int clients;
+    private final ClientProcess process;
     private final Workload workload;
     private final RandomGenerator random;
-    private final Recorder recorder;
 
     /** One store for each server, in the order in which the workload numbers them. */
     private final List<Store> stores;
@@ -40,33 +36,26 @@ final class ProcessClient {
     /** The number of starts of each server. */
     private final IntUnaryOperator incarnation;
 
-    private final int[] known;
-    private int process;
-    private final AtomicLong began = new AtomicLong();
     private volatile boolean isStopped;
 
-    ProcessClient(
+    ClientThread(
             int client,
-            int clients,
+            ClientProcess process,
             Workload workload,
             RandomGenerator random,
-            Recorder recorder,
             List<Store> stores,
             IntUnaryOperator incarnation) {
         this.client = client;
-        this.clients = clients;
+        this.process = process;
         this.workload = workload;
         this.random = random;
-        this.recorder = recorder;
         this.stores = List.copyOf(stores);
         this.incarnation = incarnation;
-        this.known = new int[stores.size()];
-        this.process = client;
     }
 
     /** The number of operations begun so far. */
     long began() {
-        return began.get();
+        return process.began();
     }
 
     /** Ends {@link #keepAsking} after the operation in progress. */
@@ -105,26 +94,20 @@ final class ProcessClient {
     /** Performs one operation and returns its outcome. */
     EventType attempt(Attempt attempt) {
         int server = chooseServer();
-        int now = incarnation.applyAsInt(server);
-        if (known[server] != 0 && known[server] != now) {
-            process += clients;
-        }
-        known[server] = now;
-        recorder.invoked(process, attempt);
-        began.incrementAndGet();
-        EventType outcome = await(attempt, attempt.action().apply(stores.get(server)), server);
-        if (outcome == EventType.INFO) {
-            process += clients;
-        }
-        return outcome;
+        int starts = incarnation.applyAsInt(server);
+        process.connect(server, starts == 0 ? null : starts);
+        process.invoke(attempt);
+        return await(
+                attempt, attempt.action().apply(stores.get(server)), () -> starts == incarnation.applyAsInt(server));
     }
 
-    private EventType await(Attempt attempt, CompletableFuture<Attempt.Answer> answer, int server) {
+    private EventType await(
+            Attempt attempt, CompletableFuture<Attempt.Answer> answer, BooleanSupplier isSameIncarnation) {
         try {
             var value = answer.get(2 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
             // It is unknown whether the server answered before or after its restart, and a session ends with a
             // restart.
-            return known[server] == incarnation.applyAsInt(server)
+            return isSameIncarnation.getAsBoolean()
                     ? completed(attempt, value, null)
                     : completed(
                             attempt, null, new IllegalStateException("the server was restarted during the operation"));
@@ -140,15 +123,15 @@ final class ProcessClient {
     }
 
     private EventType completed(Attempt attempt, Attempt.@Nullable Answer answer, @Nullable Throwable failure) {
-        var outcome = recorder.completed(process, attempt, answer, failure);
+        var outcome = process.complete(answer, failure);
         ended(attempt, answer);
         return outcome;
     }
 
     private EventType timedOut(Attempt attempt) {
-        recorder.timedOut(process, attempt);
+        var outcome = process.timeOut();
         ended(attempt, null);
-        return EventType.INFO;
+        return outcome;
     }
 
     private void ended(Attempt attempt, Attempt.@Nullable Answer answer) {

@@ -1,19 +1,18 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.process.TempDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The directories and logs of the nodes of one run. They are removed with the processes, also after Ctrl-C. */
-final class Workplace implements AutoCloseable {
+final class NodeFiles implements AutoCloseable {
 
     /** How much of the end of a log is kept. */
     private static final int KEPT_BYTES = 4 << 20;
@@ -22,23 +21,12 @@ final class Workplace implements AutoCloseable {
 
     private final List<String> command;
     private final List<Node> nodes;
-    private final Path directory;
-    private final Thread hook = new Thread(this::clear);
+    private final TempDirectory temp = TempDirectory.open("jepsen-nodes-");
 
-    Workplace(List<String> command, List<Node> nodes) {
-        this.command = command.stream().map(Workplace::findable).toList();
+    NodeFiles(List<String> command, List<Node> nodes) {
+        this.command = command.stream().map(NodeFiles::findable).toList();
         this.nodes = nodes;
-        try {
-            directory = Files.createTempDirectory("jepsen-nodes-");
-        } catch (IOException e) {
-            throw new HarnessException("cannot create a directory for the nodes: " + e, e);
-        }
-        try {
-            Runtime.getRuntime().addShutdownHook(hook);
-        } catch (IllegalStateException exiting) {
-            clear();
-            throw new HarnessException("the run was stopped", exiting);
-        }
+        temp.atEnd(() -> nodes.forEach(Node::abort));
     }
 
     /**
@@ -56,7 +44,7 @@ final class Workplace implements AutoCloseable {
 
     /** The command that starts a node in its directory, with random numbers from {@code seed}. */
     ProcessBuilder command(Node node, long seed) {
-        var own = directory.resolve(node.name()).toFile();
+        var own = temp.path().resolve(node.name()).toFile();
         if (!own.isDirectory() && !own.mkdir()) {
             throw new HarnessException("cannot create the directory " + own);
         }
@@ -69,7 +57,7 @@ final class Workplace implements AutoCloseable {
     }
 
     private Path log(Node node) {
-        return directory.resolve(node.name() + ".log");
+        return temp.path().resolve(node.name() + ".log");
     }
 
     /** @throws Breach if a log threatens to fill the disk */
@@ -101,22 +89,10 @@ final class Workplace implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException exiting) {
-            // The hook ends the nodes, or the same signal has. That is not their fault.
-            throw new HarnessException("the run was stopped", exiting);
-        }
-        clear();
-    }
-
-    private void clear() {
-        nodes.forEach(Node::abort);
-        try (var files = Files.walk(directory)) {
-            files.sorted(Comparator.reverseOrder())
-                    .forEach(file -> file.toFile().delete());
-        } catch (IOException | UncheckedIOException e) {
-            // What remains is among the temporary files.
+        temp.close();
+        if (temp.wasShutDown()) {
+            // The clean-up has ended the nodes, or the same signal has. That is not their fault.
+            throw new HarnessException("the run was stopped");
         }
     }
 }
