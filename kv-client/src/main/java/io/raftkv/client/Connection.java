@@ -22,6 +22,7 @@ final class Connection implements AutoCloseable {
     private final Endpoint endpoint;
     private final Duration keepAliveTimeout;
     private final KvClientConfig config;
+    private final ClientEnvironment environment;
 
     /** Null for a connection without TLS. */
     private @Nullable TlsContext tls;
@@ -35,15 +36,17 @@ final class Connection implements AutoCloseable {
     private long patienceNanos;
 
     /** When the channel began to connect, in nanoseconds. */
-    private long connectingSince = System.nanoTime();
+    private long connectingSince;
 
     /**
      * Does not connect yet: the channel connects when it is first used.
      *
      * @throws IllegalArgumentException if a file for TLS cannot be used
      */
-    Connection(Endpoint endpoint, KvClientConfig config) {
+    Connection(Endpoint endpoint, KvClientConfig config, ClientEnvironment environment) {
         this.endpoint = endpoint;
+        this.environment = environment;
+        this.connectingSince = environment.clock().nanoTime();
         this.config = config;
         // Clients of a server in a debugger have long timeouts, and must not disconnect while the debugger has stopped
         // the server.
@@ -52,7 +55,7 @@ final class Connection implements AutoCloseable {
                 .or(() -> endpoint.hasTls() ? Optional.of(TlsConfig.DEFAULTS) : Optional.empty())
                 .map(TlsContext::read)
                 .orElse(null);
-        this.channel = open();
+        this.channel = environment.connect(endpoint, this::open);
         this.patienceNanos = 2 * config.dialTimeout().toNanos();
     }
 
@@ -69,7 +72,7 @@ final class Connection implements AutoCloseable {
             giveUp(channel);
         }
         if (channel.getState(false) == ConnectivityState.IDLE) {
-            connectingSince = System.nanoTime();
+            connectingSince = environment.clock().nanoTime();
         }
         return channel;
     }
@@ -83,7 +86,7 @@ final class Connection implements AutoCloseable {
             channel.shutdown();
             // The connection may have failed because a certificate has expired and was renewed.
             tls = tls == null ? null : tls.renewed();
-            channel = open();
+            channel = environment.connect(endpoint, this::open);
         }
     }
 
@@ -92,7 +95,7 @@ final class Connection implements AutoCloseable {
      * endpoint is used again.
      */
     synchronized void giveUpIfStuck(ManagedChannel slow) {
-        if (channel.equals(slow) && System.nanoTime() - connectingSince >= patienceNanos) {
+        if (channel.equals(slow) && environment.clock().nanoTime() - connectingSince >= patienceNanos) {
             patienceNanos = Math.min(2 * patienceNanos, LONGEST_PATIENCE_NANOS);
             giveUp(slow);
         }

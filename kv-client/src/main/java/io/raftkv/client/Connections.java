@@ -4,7 +4,6 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -15,22 +14,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connections implements AutoCloseable {
     private final List<Connection> connections;
+    private final ClientEnvironment environment;
     private final long dialNanos;
     private final AtomicInteger current = new AtomicInteger();
     private final @Nullable Login login;
 
-    private Connections(List<Connection> connections, long dialNanos, @Nullable Login login) {
+    private Connections(
+            List<Connection> connections, ClientEnvironment environment, long dialNanos, @Nullable Login login) {
+        this.environment = environment;
         this.connections = connections;
         this.dialNanos = dialNanos;
         this.login = login;
     }
 
     /** Does not connect yet: each connection is made when it is first used. */
-    static Connections to(KvClientConfig config) {
+    static Connections to(KvClientConfig config, ClientEnvironment environment) {
         var anonymous = new Connections(
                 config.endpoints().stream()
-                        .map(endpoint -> new Connection(endpoint, config))
+                        .map(endpoint -> new Connection(endpoint, config, environment))
                         .toList(),
+                environment,
                 config.dialTimeout().toNanos(),
                 null);
         var user = config.credentials();
@@ -38,13 +41,22 @@ final class Connections implements AutoCloseable {
     }
 
     private Connections as(Login user) {
-        return new Connections(connections, dialNanos, user);
+        return new Connections(connections, environment, dialNanos, user);
     }
 
     /** Provides the token for each call; null if the client has no user. */
     @Nullable
     Login login() {
         return login;
+    }
+
+    ClientEnvironment environment() {
+        return environment;
+    }
+
+    /** Monotonic nanoseconds. */
+    long now() {
+        return environment.clock().nanoTime();
     }
 
     int size() {
@@ -96,7 +108,7 @@ final class Connections implements AutoCloseable {
         return connections.stream()
                 .filter(connection -> connection.endpoint().equals(endpoint))
                 .findFirst()
-                .map(connection -> new Connections(List.of(connection), dialNanos, login))
+                .map(connection -> new Connections(List.of(connection), environment, dialNanos, login))
                 .orElseThrow(() ->
                         new IllegalArgumentException("endpoint " + endpoint + " is not one of this client's endpoints: "
                                 + connections.stream().map(Connection::endpoint).toList()));
@@ -112,7 +124,7 @@ final class Connections implements AutoCloseable {
      * stopped process, and gRPC alone would then wait for the first frame.
      */
     void cancelUnlessConnected(ClientCall<?, ?> call, Departure departure) {
-        CompletableFuture.delayedExecutor(dialNanos, TimeUnit.NANOSECONDS).execute(() -> {
+        environment.schedule(dialNanos, () -> {
             if (!departure.isPossible()) {
                 call.cancel("connecting took longer than " + TimeUnit.NANOSECONDS.toMillis(dialNanos) + " ms", null);
             }

@@ -60,12 +60,12 @@ public final class KvClient implements AutoCloseable {
 
     /** Creates a client. It connects when the first request is sent. */
     public KvClient(KvClientConfig config) {
-        this(config, Connections.to(config), false);
+        this(config, ClientEnvironment.SYSTEM, false);
     }
 
-    private KvClient(KvClientConfig config, Connections connections, boolean hasSession) {
+    private KvClient(KvClientConfig config, ClientEnvironment environment, boolean hasSession) {
         this.config = config;
-        this.connections = connections;
+        this.connections = Connections.to(config, environment);
         this.session = hasSession ? new Session(connections, config.requestTimeout()) : null;
     }
 
@@ -79,7 +79,12 @@ public final class KvClient implements AutoCloseable {
      * without sessions, such as etcd, are used as by any other client.
      */
     public static KvClient withSession(KvClientConfig config) {
-        return new KvClient(config, Connections.to(config), true);
+        return withSession(config, ClientEnvironment.SYSTEM);
+    }
+
+    /** Like {@link #withSession(KvClientConfig)}, for simulations. */
+    public static KvClient withSession(KvClientConfig config, ClientEnvironment environment) {
+        return new KvClient(config, environment, true);
     }
 
     /** The servers that this client may use. */

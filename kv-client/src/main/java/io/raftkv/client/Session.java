@@ -33,11 +33,12 @@ final class Session {
     private final Connections connections;
     private final Duration timeout;
     private @Nullable CompletableFuture<@Nullable Numbers> current;
-    private long nextTry = System.nanoTime();
+    private long nextTry;
 
     Session(Connections connections, Duration timeout) {
         this.connections = connections;
         this.timeout = timeout;
+        this.nextTry = connections.now();
     }
 
     /** Whether a refusal is the outcome of the write, even if the write was sent several times. */
@@ -47,13 +48,13 @@ final class Session {
 
     /** Sends a write until it is answered. The write must not return data that it has read. */
     <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = connections.now() + timeout.toNanos();
         return numbers().thenCompose(numbers -> send(numbers, method, request, deadline));
     }
 
     private <Q, A> CompletableFuture<A> send(
             @Nullable Numbers numbers, MethodDescriptor<Q, A> method, Q request, long deadline) {
-        var timeLeft = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+        var timeLeft = Duration.ofNanos(Math.max(1, deadline - connections.now()));
         var write = numbers == null ? null : numbers.begin();
         if (numbers == null || write == null) {
             return UnaryCall.start(connections, method, request, Kind.WRITE, timeLeft);
@@ -72,7 +73,7 @@ final class Session {
     }
 
     private <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request, long deadline) {
-        return deadline - System.nanoTime() > timeout.toNanos() / 2
+        return deadline - connections.now() > timeout.toNanos() / 2
                 ? numbers().thenCompose(others -> send(others, method, request, deadline))
                 : send(null, method, request, deadline);
     }
@@ -82,7 +83,7 @@ final class Session {
      * most half of a request's time.
      */
     private synchronized CompletableFuture<@Nullable Numbers> numbers() {
-        if (current == null || (current.isDone() && current.join() == null && System.nanoTime() - nextTry >= 0)) {
+        if (current == null || (current.isDone() && current.join() == null && connections.now() - nextTry >= 0)) {
             current = UnaryCall.start(
                             connections,
                             SessionGrpc.getOpenMethod(),
@@ -97,7 +98,7 @@ final class Session {
     /** Records that no session could be opened. Writes are then sent like those of other clients. */
     private synchronized @Nullable Numbers noneBecauseOf(Throwable failure) {
         boolean isRefused = failure instanceof RequestRefusedException;
-        nextTry = System.nanoTime() + (isRefused ? BETWEEN_TRIES.toNanos() : 0);
+        nextTry = connections.now() + (isRefused ? BETWEEN_TRIES.toNanos() : 0);
         return null;
     }
 

@@ -3,13 +3,13 @@ package io.raftkv.client;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ final class UnaryCall<Q, A> {
     private final CallOptions options;
     private final Duration timeout;
     private final long deadline;
-    private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
+    private final Backoff backoff;
     private final CompletableFuture<A> result = new CompletableFuture<>();
     private int attempts;
     private int newTokens;
@@ -70,7 +70,8 @@ final class UnaryCall<Q, A> {
         this.writeOfSession = writeOfSession;
         this.options = options;
         this.timeout = timeout;
-        this.deadline = System.nanoTime() + timeout.toNanos();
+        this.backoff = new Backoff(connections.environment().random());
+        this.deadline = connections.now() + timeout.toNanos();
     }
 
     /**
@@ -144,7 +145,11 @@ final class UnaryCall<Q, A> {
         var departure = new Departure();
         ClientCall<Q, A> call = channel.newCall(
                 method,
-                options.withDeadlineAfter(attemptNanos(), TimeUnit.NANOSECONDS).withStreamTracerFactory(departure));
+                options.withDeadline(Deadline.after(
+                                attemptNanos(),
+                                TimeUnit.NANOSECONDS,
+                                connections.environment().clock()))
+                        .withStreamTracerFactory(departure));
         var headers = new Metadata();
         if (kind.needsLeader()) {
             headers.put(HAS_LEADER, "true");
@@ -167,7 +172,7 @@ final class UnaryCall<Q, A> {
 
     /** Leaves time for another server, in case this one accepts the request and does not answer. */
     private long attemptNanos() {
-        long remaining = deadline - System.nanoTime();
+        long remaining = deadline - connections.now();
         boolean mayAskAnother = kind.mayBeSentTwice() && connections.size() > 1;
         return mayAskAnother ? remaining / 2 : remaining;
     }
@@ -198,7 +203,7 @@ final class UnaryCall<Q, A> {
         boolean lacksSpace = departure.isWithoutEffect() && kind != Kind.PROBE;
         boolean othersUntried = (!departure.isPossible() || lacksSpace) && attempts < connections.size();
         long delay = othersUntried ? 0 : backoff.nextNanos();
-        boolean timeLeft = delay < deadline - System.nanoTime();
+        boolean timeLeft = delay < deadline - connections.now();
         boolean mayBeRepeated = kind.mayBeRepeated(verdict, failure) || (lacksSpace && othersUntried);
         if (mayBeRepeated && timeLeft && !connections.isClosed()) {
             mayBeDone |= verdict == Verdict.UNKNOWN;
@@ -212,7 +217,7 @@ final class UnaryCall<Q, A> {
         if (delayNanos == 0) {
             attempt();
         } else {
-            CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(this::attemptOrEnd);
+            connections.environment().schedule(delayNanos, this::attemptOrEnd);
         }
     }
 

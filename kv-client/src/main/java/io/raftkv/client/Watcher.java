@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +55,7 @@ public final class Watcher implements AutoCloseable {
     private long next;
     private SeenHistory seen;
     private int newTokens;
-    private Backoff backoff = new Backoff(ThreadLocalRandom.current());
+    private Backoff backoff;
     private @Nullable Stream stream;
     private @Nullable CompletableFuture<WatchEvents> taker;
     private @Nullable RuntimeException end;
@@ -67,7 +65,8 @@ public final class Watcher implements AutoCloseable {
         this.watch = watch;
         this.seen = seen;
         this.timeout = timeout;
-        this.deadline = System.nanoTime() + timeout.toNanos();
+        this.backoff = new Backoff(connections.environment().random());
+        this.deadline = connections.now() + timeout.toNanos();
         this.next = watch.startRevision();
     }
 
@@ -174,7 +173,7 @@ public final class Watcher implements AutoCloseable {
 
     /** Ends the watch if the cluster refuses the user, or if the watch was never accepted and its time is up. */
     private void loginFailed(Throwable failure) {
-        boolean isLate = !started.isDone() && deadline - System.nanoTime() <= 0;
+        boolean isLate = !started.isDone() && deadline - connections.now() <= 0;
         if (failure instanceof UnavailableException && !isLate && !connections.isClosed()) {
             reconnectLater();
         } else {
@@ -309,7 +308,7 @@ public final class Watcher implements AutoCloseable {
             }
             seen = seen.with(header);
             newTokens = 0;
-            backoff = new Backoff(ThreadLocalRandom.current());
+            backoff = new Backoff(connections.environment().random());
             if (!progressAwaited.isEmpty()) {
                 created.call.sendMessage(PROGRESS);
             }
@@ -388,7 +387,7 @@ public final class Watcher implements AutoCloseable {
             return;
         }
         connections.moveOnFrom(ended.position);
-        boolean isLate = !started.isDone() && deadline - System.nanoTime() <= 0;
+        boolean isLate = !started.isDone() && deadline - connections.now() <= 0;
         if (isLate || connections.isClosed()) {
             end(new UnavailableException(
                     (connections.isClosed()
@@ -407,7 +406,7 @@ public final class Watcher implements AutoCloseable {
         synchronized (this) {
             delay = backoff.nextNanos();
         }
-        CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS).execute(this::reconnect);
+        connections.environment().schedule(delay, this::reconnect);
     }
 
     /** The watch at one server. Each watch has its own stream, so a slow reader does not delay other watches. */
@@ -439,12 +438,11 @@ public final class Watcher implements AutoCloseable {
             call.request(1);
             call.sendMessage(request);
             connections.cancelUnlessConnected(call, departure);
-            CompletableFuture.delayedExecutor(patience().toNanos(), TimeUnit.NANOSECONDS)
-                    .execute(() -> {
-                        if (!hasAnswered) {
-                            call.cancel("the watch was not accepted in time", null);
-                        }
-                    });
+            connections.environment().schedule(patience().toNanos(), () -> {
+                if (!hasAnswered) {
+                    call.cancel("the watch was not accepted in time", null);
+                }
+            });
         }
 
         CompletableFuture<GetResult> read(Get get) {
