@@ -16,10 +16,10 @@ final class KeyspaceMistakes {
                     3,
                     ofCore("host.Heartbeats", "berth -> berth.heartbeatsChanged(entry.getKey())", "berth -> {}")),
             Mutant.of(
-                    "an idle group never rests",
+                    "an idle group never quiesces",
                     trial("none").seconds(4),
                     1,
-                    ofCore("node.ConsensusLoop", "rests = rest.begins(now, isBusy);", "rests = false;")),
+                    ofCore("node.ConsensusLoop", "quiesces = pacing.quiesces(now, isBusy);", "quiesces = false;")),
             Mutant.of(
                     "a keyspace waits for ever for a founder whose machine was lost before it could start",
                     trial("lost-founder.txt").nodes(5).seconds(12),

@@ -25,10 +25,10 @@ import java.util.function.Consumer;
 final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLoop.Listener {
 
     /**
-     * How many of the largest AppendEntries one force of the disk covers: together 4 MiB, which a slow disk writes
+     * How many of the largest AppendEntries one fsync covers: together 4 MiB, which a slow disk writes
      * within 100 ms.
      */
-    private static final int APPENDS_PER_FORCE = 4;
+    private static final int APPENDS_PER_FSYNC = 4;
 
     private final RaftNodeConfig config;
     private final Environment environment;
@@ -39,7 +39,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final ApplyQueue<R> applyQueue;
     private final SnapshotLoop<R> snapshots;
     private final UnfinishedWrites unfinishedWrites;
-    private final Acceptances acceptances;
+    private final AckPolicy acks;
     private final ClientRequests<R> requests;
     private final Leadership leadership;
     private final LogCompaction compaction;
@@ -48,8 +48,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final Lag lag = new Lag();
     private final Participation participation;
     private final Loop loop;
-    private final Rest rest;
-    private final Gathering gathering;
+    private final DurableLog log;
+    private final Pacing pacing;
     private final Inbox inbox;
 
     /** From this node's other loops. Bounded by the work that this loop has given them. */
@@ -65,7 +65,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
      * A turn with more bytes to write than this passes them to the disk in parts, each of which is acknowledged
      * separately.
      */
-    private final long maxBytesPerForce;
+    private final long maxBytesPerFsync;
 
     /** Bytes received from peers in this turn and not yet passed to the disk. */
     private long unwrittenBytes;
@@ -91,14 +91,15 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 now - config.headStartNanos(environment));
         this.core = new ObservedCore(raft, environment.observer(), now);
         this.loop = environment.newLoop("raft-consensus", new FailStop(this, onFailure));
-        this.rest = new Rest(environment.host(), raft, core, now);
-        this.gathering = new Gathering(environment.host(), raft);
-        this.inbox = new Inbox(gathering, this::stepFromPeer);
-        this.maxBytesPerForce = APPENDS_PER_FORCE * config.raft().windows().maxAppendBytes();
+        var hosting = Hosting.of(environment, storage, raft, core, metrics, now);
+        this.log = hosting.log();
+        this.pacing = hosting.pacing();
+        this.inbox = new Inbox(pacing, this::stepFromPeer);
+        this.maxBytesPerFsync = APPENDS_PER_FSYNC * config.raft().windows().maxAppendBytes();
         this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
-        this.writer = new LogWriter(storage, maxBytesPerForce, environment, raft.self(), this, metrics, onFailure);
+        this.writer = new LogWriter(storage, log, maxBytesPerFsync, environment, raft.self(), this, onFailure);
         this.unfinishedWrites = new UnfinishedWrites(writer::submit);
-        this.acceptances = new Acceptances(config.raft().heartbeatInterval(), environment.transport()::send);
+        this.acks = new AckPolicy(config.raft().heartbeatInterval(), environment.transport()::send);
         this.applier = new Applier<>(
                 stateMachine,
                 appliedIndex,
@@ -143,13 +144,11 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         writer.start(loop::wake);
         snapshots.loop().start();
         loop.start();
-        // The connections of a host often bring several messages for a group at once, which then share a turn.
-        Runnable onMessage = environment.host() == null ? loop::takeTurn : loop::takeTurnAfterwards;
         participation.start(new Transport.Receiver() {
             @Override
             public void receive(Message message) {
                 if (inbox.offer(message)) {
-                    onMessage.run();
+                    pacing.messageArrived(loop);
                 }
             }
 
@@ -207,7 +206,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     /** See {@link RaftNode#diskNanos()}. */
     long diskNanos() {
-        return writer.forcingNanos();
+        return log.fsyncNanos();
     }
 
     Raft raft() {
@@ -235,7 +234,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     public void finishedWrites(int count, List<Message> toSelf) {
         complete(() -> {
             long install = unfinishedWrites.finish(count);
-            acceptances.hearDisk(environment.nanoTime());
+            acks.hearDisk(environment.nanoTime());
             if (install > 0) {
                 snapshots.install(install);
             }
@@ -289,7 +288,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     @Override
     public long run(long now) {
-        rest.awake(now);
+        pacing.beginTurn(now);
         for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
             completion.run();
         }
@@ -300,17 +299,17 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             return Math.min(participation.remind(now), requests.nextDeadline());
         }
         boolean isBusy =
-                inbox.hasGathered() || requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
-        boolean rests = rest.begins(now, isBusy);
-        writer.watchSpace(!rests);
-        if (!rests && now >= Math.max(raft.nextDeadline(), gathering.nextDeadline())) {
+                inbox.hasHeldBack() || requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
+        boolean quiesces = pacing.quiesces(now, isBusy);
+        writer.watchSpace(!quiesces);
+        if (!quiesces && now >= Math.max(raft.nextDeadline(), pacing.nextDeadline(raft.nextDeadline()))) {
             step(new Input.Tick());
         }
-        if (!rests && space.isTimeToHandOver(now, raft.isLeader())) {
+        if (!quiesces && space.isTimeToHandOver(now, raft.isLeader())) {
             step(new Input.TransferRequested(0));
         }
-        // After a transfer has begun, the core refuses the gathered proposals, so they can go to the next leader.
-        boolean gathers = inbox.gathers(now, requests);
+        // After a transfer has begun, the core refuses the proposals held back, so they can go to the next leader.
+        boolean holdsBack = inbox.holdsBack(now, requests);
         switch (leadership.observe()) {
             case SAME -> {}
             case FOUND -> requests.retryRefused();
@@ -322,7 +321,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             }
         }
         requests.expire(now);
-        while (requests.submit(now, gathers ? 0 : maxBytesPerForce)) {
+        while (requests.submit(now, holdsBack ? 0 : maxBytesPerFsync)) {
             replicate(now);
         }
         replicate(now);
@@ -330,9 +329,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         participation.observe(raft.log().configuration(), raft.log().commitIndex());
         status = RaftStatus.of(raft, applier.appliedIndex());
         lag.observe(status.commitIndex(), status.appliedIndex(), now);
-        gathering.observe(now);
+        pacing.endTurn(now);
 
-        return rests ? WHEN_WOKEN : Math.min(gathering.nextDeadline(), requests.nextDeadline());
+        return quiesces ? WHEN_WOKEN : Math.min(pacing.nextDeadline(raft.nextDeadline()), requests.nextDeadline());
     }
 
     private void stepFromPeer(Message message, long now) {
@@ -345,7 +344,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         }
         step(new Input.MessageReceived(admitted));
         unwrittenBytes += admitted.payloadBytes();
-        if (unwrittenBytes >= maxBytesPerForce) {
+        if (unwrittenBytes >= maxBytesPerFsync) {
             replicate(now);
         }
     }
@@ -358,18 +357,17 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     private void step(Input input) {
         long now = environment.nanoTime();
-        rest.notice(input, now);
+        pacing.notice(input, now);
         core.step(now, input);
     }
 
     private void carryOut(Effects effects, long now) {
         effects.messages().forEach(environment.transport()::send);
         if (unfinishedWrites.isEmpty()) {
-            acceptances.hearDisk(now);
+            acks.hearDisk(now);
         }
         boolean isDiskIdle = effects.writes().isEmpty() && unfinishedWrites.isEmpty();
-        unfinishedWrites.begin(
-                effects.writes(), acceptances.thoseThatWait(effects.messagesWhenDurable(), isDiskIdle, now));
+        unfinishedWrites.begin(effects.writes(), acks.thoseThatWait(effects.messagesWhenDurable(), isDiskIdle, now));
         for (Effects.ReadEntries request : effects.entriesToRead()) {
             writer.submit(new LogWriter.Job.ReadForPeer(request));
         }

@@ -2,6 +2,7 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.storage.Journal;
 import io.raftkv.raft.storage.JournaledLog;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
@@ -12,15 +13,17 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
- * How the writes of a node with a {@link Host} become durable: in the host's journal, which is forced for all groups.
+ * How the writes of a node with a {@link Host} become durable: in the host's journal, where one fsync serves all groups.
  *
  * <p>Nearly all writes only append a few entries. The consensus loop passes those straight to the journal, and the log
  * writer copies many of them to the node's own log at once, at the latest before it uses that log for anything else. All
  * other writes go through the log writer first, and nothing overtakes them.
  */
-final class HostedLog {
+final class HostedLog implements DurableLog {
 
     /** The log writer is woken when the node's own log lacks this much. */
     private static final long COPY_FROM_BYTES = 32 << 10;
@@ -31,6 +34,8 @@ final class HostedLog {
     private final Host host;
     private final RaftStorage storage;
     private final JournaledLog log;
+    private final LongSupplier clock;
+    private final RaftMetrics metrics;
 
     /** Entries that the journal was given, and the node's own log was not. */
     private final Queue<List<LogEntry>> uncopied = new ConcurrentLinkedQueue<>();
@@ -40,24 +45,33 @@ final class HostedLog {
     /** The writes that were left to the log writer, and that it has not passed to the journal yet. */
     private final AtomicInteger withWriter = new AtomicInteger();
 
-    HostedLog(Host host, RaftStorage storage, JournaledLog log) {
+    HostedLog(Host host, RaftStorage storage, JournaledLog log, LongSupplier clock, RaftMetrics metrics) {
         this.host = host;
         this.storage = storage;
         this.log = log;
+        this.clock = clock;
+        this.metrics = metrics;
     }
 
     /** Introduces the node to its host. */
-    void join(Host.Guest guest) {
-        host.admit(guest);
+    @Override
+    public void start(Runnable wakeNode, Consumer<Runnable> syncStorage) {
+        host.admit(new Host.Guest() {
+            @Override
+            public void heartbeatsChanged() {
+                wakeNode.run();
+            }
+
+            @Override
+            public void settle(Runnable done) {
+                syncStorage.accept(done);
+            }
+        });
     }
 
-    // For the consensus loop.
-
-    /**
-     * Passes a write straight to the journal if it may. Otherwise returns false, and the log writer must {@link #stage}
-     * and {@link #commit} it.
-     */
-    boolean commitDirectly(LogWriter.Job.Write job, Runnable whenDurable) {
+    @Override
+    public boolean commitDirectly(LogWriter.Job.Write job, Runnable acknowledge) {
+        long begin = clock.getAsLong();
         var entries = new ArrayList<LogEntry>();
         boolean onlyAppends = true;
         for (Effects.Write write : job.writes()) {
@@ -76,37 +90,49 @@ final class HostedLog {
             uncopiedBytes.addAndGet(bytes);
             uncopied.add(entries); // first, because the journal may then ask the node to settle these entries
         }
-        host.commit(log.batchOf(entries), whenDurable);
+        commit(log.batchOf(entries), 1, begin, acknowledge);
         return true;
     }
 
-    /** Whether the log writer should {@link #catchUp}. */
-    boolean isBehind() {
+    @Override
+    public boolean isBehind() {
         return uncopiedBytes.get() >= COPY_FROM_BYTES;
     }
 
-    // For the log writer.
-
-    /** Brings the node's own log up to date. Must be called after a job is taken, before it uses the storage. */
-    void catchUp() {
+    @Override
+    public void catchUp() {
         for (var entries = uncopied.poll(); entries != null; entries = uncopied.poll()) {
             log.copy(entries);
             uncopiedBytes.addAndGet(-LogEntry.sizeOf(entries));
         }
     }
 
-    void stage(List<Effects.Write> writes) {
+    @Override
+    public void write(List<Effects.Write> writes) {
         log.write(writes);
     }
 
-    /** Passes the {@code count} staged jobs to the journal. */
-    void commit(int count, Runnable whenDurable) {
-        host.commit(log.takeBatch(), whenDurable);
-        withWriter.addAndGet(-count);
+    @Override
+    public void fsync(int jobs, long begin, Runnable acknowledge) {
+        commit(log.takeBatch(), jobs, begin, acknowledge);
+        withWriter.addAndGet(-jobs);
     }
 
-    /** Called when all loops that write have stopped. The log no longer depends on the journal afterwards. */
-    void leave() {
+    private void commit(Journal.Batch batch, int jobs, long begin, Runnable acknowledge) {
+        host.commit(batch, () -> {
+            metrics.fsynced(clock.getAsLong() - begin, jobs);
+            acknowledge.run();
+        });
+    }
+
+    /** The fsyncs of the journal belong to no single node. */
+    @Override
+    public long fsyncNanos() {
+        return 0;
+    }
+
+    @Override
+    public void close() {
         try {
             catchUp();
             storage.sync();

@@ -18,19 +18,19 @@ final class Inbox {
 
     private final ArrayBlockingQueue<Message> messages = new ArrayBlockingQueue<>(MAX_WAITING_MESSAGES);
     private final List<Message> drained = new ArrayList<>();
-    private final Gathering gathering;
+    private final Pacing pacing;
     private final ObjLongConsumer<Message> step;
 
-    /** Forwarded proposals that wait for the next batch. {@link Gathering} bounds them. */
-    private final List<Message> gathered = new ArrayList<>();
+    /** Forwarded proposals that wait for the next batch. {@link ProposalBatcher} bounds them. */
+    private final List<Message> heldBack = new ArrayList<>();
 
-    private int gatheredProposals;
-    private long gatheredBytes;
+    private int heldBackProposals;
+    private long heldBackBytes;
 
     /** Passes the messages to {@code step}, with the time of the turn. */
-    Inbox(Gathering gathering, ObjLongConsumer<Message> step) {
+    Inbox(Pacing pacing, ObjLongConsumer<Message> step) {
         this.step = step;
-        this.gathering = gathering;
+        this.pacing = pacing;
     }
 
     /** Returns false if the message does not fit and is dropped, as by a network. Any thread may call it. */
@@ -43,22 +43,22 @@ final class Inbox {
         return messages.size();
     }
 
-    boolean hasGathered() {
-        return !gathered.isEmpty();
+    boolean hasHeldBack() {
+        return !heldBack.isEmpty();
     }
 
-    /** Passes the waiting messages on, except for proposals that may be gathered. */
+    /** Passes the waiting messages on, except for proposals that may be held back. */
     void deliver(long now) {
-        boolean gathers = gathering.isPossible() || hasGathered();
+        boolean holdsBack = pacing.mayHoldBack() || hasHeldBack();
         messages.drainTo(drained);
         for (Message message : drained) {
             // Changes are numbered together with proposals, and must not overtake them.
-            if (gathers && (message instanceof ForwardedProposals || message instanceof ForwardedChange)) {
-                gathered.add(message);
-                gatheredProposals += message instanceof ForwardedProposals each
+            if (holdsBack && (message instanceof ForwardedProposals || message instanceof ForwardedChange)) {
+                heldBack.add(message);
+                heldBackProposals += message instanceof ForwardedProposals each
                         ? Math.max(1, each.proposals().size())
                         : 1;
-                gatheredBytes += message.payloadBytes();
+                heldBackBytes += message.payloadBytes();
             } else {
                 step.accept(message, now);
             }
@@ -67,21 +67,21 @@ final class Inbox {
     }
 
     /**
-     * Passes the gathered proposals on, unless they should wait for more.
+     * Passes the proposals on that were held back, unless they should wait for more.
      *
      * @param own the requests of this server's own clients
      * @return whether they go on waiting, and the own proposals should, too
      */
-    boolean gathers(long now, ClientRequests<?> own) {
-        if (gathering.goesOn(now, gatheredProposals + own.readyProposals(), gatheredBytes + own.proposedBytes())) {
+    boolean holdsBack(long now, ClientRequests<?> own) {
+        if (pacing.holdsBack(now, heldBackProposals + own.readyProposals(), heldBackBytes + own.proposedBytes())) {
             return true;
         }
-        for (Message message : gathered) {
+        for (Message message : heldBack) {
             step.accept(message, now);
         }
-        gathered.clear();
-        gatheredProposals = 0;
-        gatheredBytes = 0;
+        heldBack.clear();
+        heldBackProposals = 0;
+        heldBackBytes = 0;
         return false;
     }
 }

@@ -33,8 +33,8 @@ final class RaftMetrics {
     private final Counter elections;
     private final Counter failedProposals;
     private final Timer applies;
-    private final Timer forces;
-    private final DistributionSummary writesPerForce;
+    private final Timer fsyncs;
+    private final DistributionSummary writesPerFsync;
     private final DistributionSummary entriesPerApply;
     private final Counter snapshotsSent;
     private final Counter snapshotsGivenUp;
@@ -54,11 +54,11 @@ final class RaftMetrics {
                 .serviceLevelObjectives(APPLY_BUCKETS)
                 .register(registry);
         this.elections = counter("raft.elections", "How often this server started an election");
-        this.forces = Timer.builder("raft.force")
+        this.fsyncs = Timer.builder("raft.force")
                 .description("Time to write a batch to the log and force it to disk")
                 .publishPercentileHistogram()
                 .register(registry);
-        this.writesPerForce = DistributionSummary.builder("raft.force.writes")
+        this.writesPerFsync = DistributionSummary.builder("raft.force.writes")
                 .description("Turns of the consensus loop whose writes shared one force")
                 .register(registry);
         this.entriesPerApply = DistributionSummary.builder("raft.apply.entries")
@@ -183,9 +183,9 @@ final class RaftMetrics {
         elections.increment();
     }
 
-    void forced(long nanos, int writes) {
-        forces.record(nanos, TimeUnit.NANOSECONDS);
-        writesPerForce.record(writes);
+    void fsynced(long nanos, int writes) {
+        fsyncs.record(nanos, TimeUnit.NANOSECONDS);
+        writesPerFsync.record(writes);
     }
 
     void applied(int entries) {

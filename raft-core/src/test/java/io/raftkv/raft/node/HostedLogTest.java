@@ -2,6 +2,7 @@ package io.raftkv.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.Effects.Write;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Proposal;
@@ -35,7 +36,12 @@ class HostedLogTest {
         JournaledLog.create(disk, 1, new Replica(2, 3));
         storage = RaftStorage.open(disk, new Identity(1, 3), new StorageOptions(1 << 20, 1));
         storage.write(List.of(new Write.TermAndVote(1, 0)));
-        log = new HostedLog(new RecordingHost(), storage, JournaledLog.open(disk, storage));
+        log = new HostedLog(
+                new RecordingHost(),
+                storage,
+                JournaledLog.open(disk, storage),
+                () -> 0,
+                new RaftMetrics(new SimpleMeterRegistry()));
     }
 
     @AfterEach
@@ -63,7 +69,7 @@ class HostedLogTest {
         assertThat(log.isBehind()).isFalse();
         assertThat(ownLog()).isEmpty();
 
-        log.leave();
+        log.close();
 
         assertThat(ownLog()).isEqualTo(journal.getFirst().entries());
     }
@@ -76,11 +82,11 @@ class HostedLogTest {
         assertThat(commitsDirectly(truncation)).isFalse();
         assertThat(commitsDirectly(append(1, 20))).isFalse();
         log.catchUp();
-        log.stage(List.of(truncation));
-        log.commit(1, () -> {});
+        log.write(List.of(truncation));
+        log.fsync(1, 0, () -> {});
         assertThat(commitsDirectly(append(2, 20))).isFalse();
-        log.stage(List.of(append(1, 20), append(2, 20)));
-        log.commit(2, () -> {});
+        log.write(List.of(append(1, 20), append(2, 20)));
+        log.fsync(2, 0, () -> {});
 
         assertThat(commitsDirectly(append(3, 20))).isTrue();
         assertThat(journal).extracting(Journal.Batch::epoch).containsExactly(1L, 2L, 2L, 2L);

@@ -1,24 +1,23 @@
 package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Raft;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how long a leader on an overloaded {@link Host} gathers proposals before it appends them. For the core, that is
+ * Decides how long a leader on an overloaded {@link Host} holds proposals back, to append them as one batch. For the core, that is
  * only a slow network.
  *
  * <p>A single group forms large batches by itself, because its requests queue up. If the load is spread over many groups,
  * they queue in the threads and connections that the groups share, and each pays for its own messages and writes. So a
  * leader measures how much longer its commits take than its fastest one, which is the time spent in those queues. It
- * gathers for a multiple of that time, at most a third of the election timeout, and so moves the queue to where it forms
+ * waits for a multiple of that time, at most a third of the election timeout, and so moves the queue to where it forms
  * batches.
  *
  * <p>A proposal does not wait if it is alone, the previous one was too, and that one is committed. So a single client that
  * waits for each answer is not delayed.
  */
-final class Gathering {
+final class ProposalBatcher {
 
-    /** A leader may gather this many times as long as its commits queue. At 4 batches stay small, at 20 processors idle. */
+    /** A leader may wait this many times as long as its commits queue. At 4 batches stay small, at 20 processors idle. */
     private static final int FACTOR = 12;
 
     /** A larger batch would save little more. */
@@ -31,9 +30,7 @@ final class Gathering {
 
     private static final long NEVER = LoopBody.WHEN_WOKEN;
 
-    /** Without a host, nothing is gathered. */
-    private final @Nullable Host host;
-
+    private final Host host;
     private final Raft raft;
 
     /** The entry whose commit is being timed, or 0, and when it was appended. */
@@ -50,14 +47,14 @@ final class Gathering {
     private long lastBatchAt;
     private long endsAt = NEVER;
 
-    Gathering(@Nullable Host host, Raft raft) {
+    ProposalBatcher(Host host, Raft raft) {
         this.host = host;
         this.raft = raft;
     }
 
-    /** Whether this node could gather proposals now. */
-    boolean isPossible() {
-        return host != null && raft.isLeader() && !raft.isHandingOver() && wantedNanos() >= SHORTEST_NANOS;
+    /** Whether this node could hold proposals back now. */
+    boolean mayHoldBack() {
+        return raft.isLeader() && !raft.isHandingOver() && wantedNanos() >= SHORTEST_NANOS;
     }
 
     private long wantedNanos() {
@@ -68,16 +65,16 @@ final class Gathering {
         return raft.config().electionTimeout().toNanos() / 3;
     }
 
-    /** Whether the proposals that are ready should wait for more. If not, the caller must append them. */
-    boolean goesOn(long now, int proposals, long bytes) {
-        if (host == null || proposals == 0) {
+    /** See {@link Pacing#holdsBack}. */
+    boolean holdsBack(long now, int proposals, long bytes) {
+        if (proposals == 0) {
             endsAt = NEVER;
             return false;
         }
         boolean hasCompany = proposals > 1
                 || lastBatch > 1
                 || raft.log().commitIndex() < raft.log().lastIndex();
-        boolean mayWait = isPossible() && hasCompany && proposals < FULL_PROPOSALS && bytes < FULL_BYTES;
+        boolean mayWait = mayHoldBack() && hasCompany && proposals < FULL_PROPOSALS && bytes < FULL_BYTES;
         if (mayWait && endsAt == NEVER) {
             endsAt = host.nextBatchTime(now, wantedNanos());
         }
@@ -94,14 +91,14 @@ final class Gathering {
      * When the loop must run for the core's timers or for the next batch. Between two batches that follow each other
      * closely, a heartbeat would only wake the followers, so the timers wait for the second one.
      */
-    long nextDeadline() {
+    long nextDeadline(long ofCore) {
         boolean followsClosely = endsAt != NEVER && endsAt - lastBatchAt <= longestNanos();
-        return followsClosely ? endsAt : Math.min(endsAt, raft.nextDeadline());
+        return followsClosely ? endsAt : Math.min(endsAt, ofCore);
     }
 
     /** Times the commits. Must be called at the end of each turn. */
     void observe(long now) {
-        if (host == null || !raft.isLeader()) {
+        if (!raft.isLeader()) {
             timedIndex = 0;
             fastestNanos = Long.MAX_VALUE;
             queuedNanos = 0;

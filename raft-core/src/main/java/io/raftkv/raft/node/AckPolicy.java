@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which answers of a follower must wait for its disk. The core answers every AppendEntries, and lets
+ * Decides which acknowledgements of a follower must wait for its disk. The core answers every AppendEntries, and lets
  * each answer wait for the disk.
  *
  * <ul>
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the disk has finished nothing for half a heartbeat interval, all answers wait for it. So the leader still notices a
  * disk that hangs (D 6.2).
  */
-final class Acceptances {
+final class AckPolicy {
 
     private final long quietNanos;
     private final Consumer<Message> network;
@@ -34,7 +34,7 @@ final class Acceptances {
     /** When the disk last finished a write, or had none. */
     private long diskHeardAt;
 
-    Acceptances(Duration heartbeatInterval, Consumer<Message> network) {
+    AckPolicy(Duration heartbeatInterval, Consumer<Message> network) {
         this.quietNanos = heartbeatInterval.toNanos() / 2;
         this.network = network;
     }

@@ -12,10 +12,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the node of an idle group rest, while the heartbeats of the hosts stand in for those of the group.
+ * Decides when an idle group stops its timers (quiesces). The heartbeats of the hosts then stand in for the group's own.
  *
  * <p>A node is <em>idle</em> if its whole log is committed and it has had no work for an election timeout. Its host
- * says so in each heartbeat, with the node's term, leader and last index. A node <em>rests</em>, with no timer set, only
+ * says so in each heartbeat, with the node's term, leader and last index. A node <em>quiesces</em>, with no timer set, only
  * while these heartbeats agree with it:
  *
  * <ul>
@@ -24,24 +24,22 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The node wakes when a heartbeat says anything else or stays away, so no message has to arrive to wake it. The core
- * then receives the messages that the last heartbeats stood for, and continues as if it had never rested. These are
+ * then receives the messages that the last heartbeats stood for, and continues as if it had never quiesced. These are
  * messages that the peers could have sent. They belong to round 0, so they confirm no read and extend no lease.
  */
-final class Rest {
+final class Quiescence {
 
-    /** Without a host, the node never rests. */
-    private final @Nullable Host host;
-
+    private final Host host;
     private final Raft raft;
     private final ObservedCore core;
 
-    /** The peers whose heartbeats let this node rest. */
-    private final List<Long> witnesses = new ArrayList<>();
+    /** The peers whose heartbeats let this node quiesce. */
+    private final List<Long> idlePeers = new ArrayList<>();
 
     private long lastWork;
     private @Nullable Idle announced;
 
-    Rest(@Nullable Host host, Raft raft, ObservedCore core, long now) {
+    Quiescence(Host host, Raft raft, ObservedCore core, long now) {
         this.host = host;
         this.raft = raft;
         this.core = core;
@@ -49,15 +47,15 @@ final class Rest {
     }
 
     /** Must be called at the start of each turn, before any other step. */
-    void awake(long now) {
-        if (host == null || witnesses.isEmpty()) {
+    void wake(long now) {
+        if (idlePeers.isEmpty()) {
             return;
         }
-        witnesses.sort((one, other) -> Long.compare(host.lastHeard(one), host.lastHeard(other)));
-        for (long peer : witnesses) {
+        idlePeers.sort((one, other) -> Long.compare(host.lastHeard(one), host.lastHeard(other)));
+        for (long peer : idlePeers) {
             core.step(Math.min(now, host.lastHeard(peer)), new Input.MessageReceived(heartbeatOf(peer)));
         }
-        witnesses.clear();
+        idlePeers.clear();
     }
 
     private Message heartbeatOf(long peer) {
@@ -82,28 +80,24 @@ final class Rest {
     }
 
     /**
-     * Whether the node rests after this turn. Also tells the host whether it is idle.
+     * Whether the node quiesces after this turn. Also tells the host whether it is idle.
      *
      * @param isBusy whether a request or a write is unfinished, or the node waits for free disk space
      */
     boolean begins(long now, boolean isBusy) {
-        if (host == null) {
-            return false;
-        }
-        Idle idle = isBusy ? null : idle(host.group(), now);
+        Idle idle = isBusy ? null : idle(now);
         if (!Objects.equals(idle, announced)) {
             announced = idle;
             host.announce(idle);
         }
-        boolean rests =
-                idle != null && (raft.isLeader() ? followersAgree(host, idle) : agrees(host, raft.leader(), idle));
-        if (!rests) {
-            witnesses.clear();
+        boolean quiesces = idle != null && (raft.isLeader() ? followersAgree(idle) : agrees(raft.leader(), idle));
+        if (!quiesces) {
+            idlePeers.clear();
         }
-        return rests;
+        return quiesces;
     }
 
-    private @Nullable Idle idle(long group, long now) {
+    private @Nullable Idle idle(long now) {
         var members = raft.configuration();
         boolean isIdle = now - lastWork >= raft.config().electionTimeout().toNanos()
                 && raft.leader() != 0
@@ -113,7 +107,7 @@ final class Rest {
                 && members.joining().isEmpty();
         return isIdle
                 ? new Idle(
-                        group,
+                        host.group(),
                         raft.self(),
                         raft.currentTerm(),
                         raft.leader(),
@@ -121,18 +115,18 @@ final class Rest {
                 : null;
     }
 
-    private boolean followersAgree(Host host, Idle idle) {
+    private boolean followersAgree(Idle idle) {
         for (long member : raft.configuration().members()) {
-            if (member != raft.self() && !agrees(host, member, idle) && host.recentHeartbeat(member) != null) {
+            if (member != raft.self() && !agrees(member, idle) && host.recentHeartbeat(member) != null) {
                 return false;
             }
         }
-        return raft.configuration().isMajority(member -> member == raft.self() || witnesses.contains(member));
+        return raft.configuration().isMajority(member -> member == raft.self() || idlePeers.contains(member));
     }
 
-    /** Whether a peer is idle in the same state. If so, it becomes a witness. */
-    private boolean agrees(Host host, long peer, Idle own) {
+    /** Whether a peer is idle in the same state. If so, it is added to {@link #idlePeers}. */
+    private boolean agrees(long peer, Idle own) {
         var heartbeat = host.recentHeartbeat(peer);
-        return heartbeat != null && own.of(peer).equals(heartbeat.idle()) && witnesses.add(peer);
+        return heartbeat != null && own.of(peer).equals(heartbeat.idle()) && idlePeers.add(peer);
     }
 }

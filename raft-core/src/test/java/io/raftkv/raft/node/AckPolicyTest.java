@@ -11,27 +11,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class AcceptancesTest {
+class AckPolicyTest {
 
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
     private static final Message ENTRY_7 = new Accepted(1, 2, 1, 0, 7);
 
     private final List<Message> sent = new ArrayList<>();
-    private final Acceptances acceptances = new Acceptances(HEARTBEAT, sent::add);
+    private final AckPolicy acks = new AckPolicy(HEARTBEAT, sent::add);
 
     @Test
     void answerWaitsUnlessEverythingWrittenIsDurable() {
-        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7), false, 0)).containsExactly(ENTRY_7);
-        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7), false, HEARTBEAT.toNanos()))
+        assertThat(acks.thoseThatWait(List.of(ENTRY_7), false, 0)).containsExactly(ENTRY_7);
+        assertThat(acks.thoseThatWait(List.of(ENTRY_7), false, HEARTBEAT.toNanos()))
                 .containsExactly(ENTRY_7);
         assertThat(sent).isEmpty();
     }
 
     @Test
     void answerThatRepeatsTheLastOneIsDropped() {
-        acceptances.thoseThatWait(List.of(ENTRY_7), false, 0);
+        acks.thoseThatWait(List.of(ENTRY_7), false, 0);
 
-        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7), true, 1_000_000)).isEmpty();
+        assertThat(acks.thoseThatWait(List.of(ENTRY_7), true, 1_000_000)).isEmpty();
         assertThat(sent).isEmpty();
     }
 
@@ -39,25 +39,24 @@ class AcceptancesTest {
     void newRoundIsConfirmedAtOnce() {
         Message nextRound = new Accepted(1, 2, 1, 1, 7);
 
-        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7, nextRound), true, 0))
-                .isEmpty();
+        assertThat(acks.thoseThatWait(List.of(ENTRY_7, nextRound), true, 0)).isEmpty();
         assertThat(sent).containsExactly(ENTRY_7, nextRound);
     }
 
     @Test
     void newRoundIsConfirmedAheadOfEntriesThatAreBeingWritten() {
         Message entry8 = new Accepted(1, 2, 1, 1, 8);
-        acceptances.hearDisk(0);
+        acks.hearDisk(0);
 
-        assertThat(acceptances.thoseThatWait(List.of(ENTRY_7, entry8), false, 1_000_000))
+        assertThat(acks.thoseThatWait(List.of(ENTRY_7, entry8), false, 1_000_000))
                 .containsExactly(ENTRY_7, entry8);
         assertThat(sent).containsExactly(new Accepted(1, 2, 1, 1, 0));
     }
 
     @Test
     void serverWhoseDiskHangsConfirmsNoRound() {
-        acceptances.hearDisk(0);
-        acceptances.thoseThatWait(List.of(ENTRY_7, new Accepted(1, 2, 1, 1, 7)), false, HEARTBEAT.toNanos());
+        acks.hearDisk(0);
+        acks.thoseThatWait(List.of(ENTRY_7, new Accepted(1, 2, 1, 1, 7)), false, HEARTBEAT.toNanos());
 
         assertThat(sent).isEmpty();
     }
@@ -65,7 +64,7 @@ class AcceptancesTest {
     @Test
     void leaderIsAnsweredTwiceInAHeartbeatIntervalHoweverOftenItAsks() {
         for (int millis = 0; millis < 1000; millis++) {
-            acceptances.thoseThatWait(List.of(ENTRY_7), true, millis * 1_000_000L);
+            acks.thoseThatWait(List.of(ENTRY_7), true, millis * 1_000_000L);
         }
         assertThat(sent).hasSize(20);
     }
@@ -78,7 +77,7 @@ class AcceptancesTest {
                 new RequestVoteResponse(1, 2, 1, true),
                 new Accepted(1, 1, 1, 0, 7));
 
-        assertThat(acceptances.thoseThatWait(others, true, 0)).isEqualTo(others);
-        assertThat(acceptances.thoseThatWait(others, true, 0)).isEqualTo(others);
+        assertThat(acks.thoseThatWait(others, true, 0)).isEqualTo(others);
+        assertThat(acks.thoseThatWait(others, true, 0)).isEqualTo(others);
     }
 }
