@@ -5,7 +5,8 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
 /**
- * Observes whether a call may have left this process, and whether its server says that it had no effect.
+ * A tracer for safe retries. Observes whether a call may have left this process, and whether its server says that it
+ * had no effect.
  *
  * <p>gRPC holds a call back until its channel is connected, and then creates a stream for it. A call that ended without
  * a stream was never written to a socket, so no server has seen it. Once created, a stream passes through queues that

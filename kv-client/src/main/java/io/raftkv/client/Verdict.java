@@ -3,7 +3,7 @@ package io.raftkv.client;
 import io.grpc.Status;
 import java.util.Map;
 
-/** What a failed attempt says about the effect of its request. This keeps a write from being executed twice. */
+/** The retry decision: what a failed attempt says about the effect of its request. This keeps a write from being executed twice. */
 public enum Verdict {
     /** The request had no effect, and would be refused again. */
     REFUSED,

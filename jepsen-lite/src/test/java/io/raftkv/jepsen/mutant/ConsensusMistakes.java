@@ -124,7 +124,7 @@ final class ConsensusMistakes {
                     Trial.DRAWN,
                     1,
                     ofCore(
-                            "storage.SegmentRow",
+                            "storage.SegmentList",
                             "segments.getFirst().lastIndex() <= index",
                             "segments.getFirst().firstIndex() <= index")),
             // The cluster commits nothing and elects nobody else for as long as a link fault lasts: the leader can

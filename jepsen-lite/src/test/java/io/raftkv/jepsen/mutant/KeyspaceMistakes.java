@@ -14,7 +14,7 @@ final class KeyspaceMistakes {
                     "a follower that rests is not woken when the machine of its leader falls silent",
                     trial("none").seconds(4),
                     3,
-                    ofCore("host.Heartbeats", "berth -> berth.heartbeatsChanged(entry.getKey())", "berth -> {}")),
+                    ofCore("host.Heartbeats", "handle -> handle.heartbeatsChanged(entry.getKey())", "handle -> {}")),
             Mutant.of(
                     "an idle group never quiesces",
                     trial("none").seconds(4),

@@ -5,17 +5,17 @@ import java.util.Set;
 import java.util.function.DoubleSupplier;
 
 /**
- * The times at which the leaders of a host append the proposals that they have gathered. They are common times, so the
- * batches of many groups share their wake-ups, packets and forces. Leaders wait for them only if they are many and the
+ * The times at which the leaders of a host append the proposals that they have held back. They are common times, so the
+ * batches of many groups share their wake-ups, packets and fsyncs. Leaders wait for them only if they are many and the
  * processors are busy: if commits are slow because of the network or a disk, waiting would make them slower still.
  * Thread-safe.
  */
 final class BatchTimes {
 
     /** The queues of fewer groups form batches by themselves. */
-    private static final int CROWD = 8;
+    private static final int MANY_LEADERS = 8;
 
-    /** The load of the processors from which they count as busy. Below 1, because gathering itself relieves them. */
+    /** The load of the processors from which they count as busy. Below 1, because batching itself relieves them. */
     private static final double BUSY = 0.75;
 
     private final DoubleSupplier processorLoad;
@@ -39,7 +39,8 @@ final class BatchTimes {
     synchronized long next(long group, long now, long maxWaitNanos) {
         long current = Math.floorDiv(now, windowNanos);
         if (current > window) {
-            wasOverloaded = current == window + 1 && groups.size() >= CROWD && processorLoad.getAsDouble() >= BUSY;
+            wasOverloaded =
+                    current == window + 1 && groups.size() >= MANY_LEADERS && processorLoad.getAsDouble() >= BUSY;
             window = current;
             groups.clear();
         }

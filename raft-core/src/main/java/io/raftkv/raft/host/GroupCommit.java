@@ -15,15 +15,15 @@ import java.util.function.Consumer;
 
 /**
  * The loop that owns the journal. It writes the batches that have queued up while the disk was busy, whatever their
- * groups, and forces them once. When the journal is full, it asks the replicas that have entries in it to force their
+ * groups, and fsyncs them once. When the journal is full, it asks the replicas that have entries in it to fsync their
  * own logs, and discards the old part when all have done so.
  */
 final class GroupCommit implements LoopBody {
 
-    /** What a slow disk writes within 100 ms. Further batches wait for the next force. */
-    private static final long MAX_BYTES_PER_FORCE = 4 << 20;
+    /** What a slow disk writes within 100 ms. Further batches wait for the next fsync. */
+    private static final long MAX_BYTES_PER_FSYNC = 4 << 20;
 
-    private record Commit(Berth berth, Journal.Batch batch, Runnable whenDurable) {}
+    private record Commit(ReplicaHandle handle, Journal.Batch batch, Runnable whenDurable) {}
 
     private final Journal journal;
     private final Consumer<Throwable> onFailure;
@@ -32,14 +32,14 @@ final class GroupCommit implements LoopBody {
     /** Bounded by the unfinished writes that each node allows itself. */
     private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
 
-    /** The replicas that have forced their logs and that this loop has not noticed yet. */
-    private final Queue<Berth> settled = new ConcurrentLinkedQueue<>();
+    /** The replicas that have fsynced their logs and that this loop has not noticed yet. */
+    private final Queue<ReplicaHandle> settled = new ConcurrentLinkedQueue<>();
 
     /** The replicas that have committed entries since the last checkpoint began. */
-    private final Set<Berth> unsettled = new LinkedHashSet<>();
+    private final Set<ReplicaHandle> unsettled = new LinkedHashSet<>();
 
     /** The replicas for which the current checkpoint waits. */
-    private final Set<Berth> awaited = new LinkedHashSet<>();
+    private final Set<ReplicaHandle> awaited = new LinkedHashSet<>();
 
     private boolean isInCheckpoint;
     private boolean hasFailed;
@@ -55,8 +55,8 @@ final class GroupCommit implements LoopBody {
     }
 
     /** Runs {@code whenDurable} on this loop when the batch and all earlier ones are durable. Any thread may call it. */
-    void commit(Berth berth, Journal.Batch batch, Runnable whenDurable) {
-        commits.add(new Commit(berth, batch, whenDurable));
+    void commit(ReplicaHandle handle, Journal.Batch batch, Runnable whenDurable) {
+        commits.add(new Commit(handle, batch, whenDurable));
         loop.wake();
     }
 
@@ -73,7 +73,7 @@ final class GroupCommit implements LoopBody {
                 continueCheckpoint();
             }
         } catch (IOException | RuntimeException | Error e) {
-            hasFailed = true; // a second force could succeed without the data (known bug force-error-ignored)
+            hasFailed = true; // a second fsync could succeed without the data (known bug force-error-ignored)
             onFailure.accept(e);
         }
         return WHEN_WOKEN;
@@ -83,11 +83,11 @@ final class GroupCommit implements LoopBody {
         var taken = new ArrayList<Commit>();
         var batches = new ArrayList<Journal.Batch>();
         long bytes = 0;
-        for (Commit next = commits.poll(); next != null; next = bytes < MAX_BYTES_PER_FORCE ? commits.poll() : null) {
+        for (Commit next = commits.poll(); next != null; next = bytes < MAX_BYTES_PER_FSYNC ? commits.poll() : null) {
             taken.add(next);
             if (!next.batch().entries().isEmpty()) {
                 batches.add(next.batch());
-                unsettled.add(next.berth());
+                unsettled.add(next.handle());
                 bytes += LogEntry.sizeOf(next.batch().entries());
             }
         }
@@ -106,16 +106,16 @@ final class GroupCommit implements LoopBody {
             journal.beginCheckpoint();
             awaited.addAll(unsettled);
             unsettled.clear();
-            awaited.forEach(berth -> berth.settle(() -> {
-                settled.add(berth);
+            awaited.forEach(handle -> handle.settle(() -> {
+                settled.add(handle);
                 loop.wake();
             }));
         }
         if (isInCheckpoint) {
-            for (Berth berth = settled.poll(); berth != null; berth = settled.poll()) {
-                awaited.remove(berth);
+            for (ReplicaHandle handle = settled.poll(); handle != null; handle = settled.poll()) {
+                awaited.remove(handle);
             }
-            awaited.removeIf(Berth::hasLeft);
+            awaited.removeIf(ReplicaHandle::hasLeft);
             if (awaited.isEmpty()) {
                 isInCheckpoint = false;
                 journal.endCheckpoint();
@@ -128,8 +128,8 @@ final class GroupCommit implements LoopBody {
         loop.close();
         try (journal) {
             if (!hasFailed
-                    && awaited.stream().allMatch(Berth::hasLeft)
-                    && unsettled.stream().allMatch(Berth::hasLeft)) {
+                    && awaited.stream().allMatch(ReplicaHandle::hasLeft)
+                    && unsettled.stream().allMatch(ReplicaHandle::hasLeft)) {
                 journal.beginCheckpoint();
                 journal.endCheckpoint();
             }

@@ -40,7 +40,7 @@ final class Heartbeats implements LoopBody {
     private final long intervalNanos;
     private final Environment environment;
     private final SharedTransport transport;
-    private final Map<Long, Berth> berths;
+    private final Map<Long, ReplicaHandle> handles;
     private final Loop loop;
 
     /** By host. Changed only under this object's lock. */
@@ -54,13 +54,14 @@ final class Heartbeats implements LoopBody {
     private volatile boolean hasReceivers;
     private volatile long nextBeat = Long.MIN_VALUE;
 
-    /** @param berths the running replicas, by group; kept up to date by the caller */
-    Heartbeats(HostConfig config, Environment environment, SharedTransport transport, Map<Long, Berth> berths) {
+    /** @param handles the running replicas, by group; kept up to date by the caller */
+    Heartbeats(
+            HostConfig config, Environment environment, SharedTransport transport, Map<Long, ReplicaHandle> handles) {
         this.config = config;
         this.intervalNanos = config.heartbeatInterval().toNanos();
         this.environment = environment;
         this.transport = transport;
-        this.berths = berths;
+        this.handles = handles;
         // Named like the consensus loops, to share their threads.
         this.loop = environment.newLoop("raft-consensus", this);
     }
@@ -127,11 +128,11 @@ final class Heartbeats implements LoopBody {
         var byGroup = new HashMap<Long, Idle>();
         heartbeat.idle().forEach(idle -> byGroup.put(idle.group(), idle));
         heard.put(heartbeat.from(), new Heard(now, heartbeat.idle(), byGroup, true));
-        berths.forEach((group, berth) -> {
+        handles.forEach((group, handle) -> {
             if (before == null
                     || !before.isRecent()
                     || !Objects.equals(before.byGroup().get(group), byGroup.get(group))) {
-                berth.heartbeatsChanged(heartbeat.from());
+                handle.heartbeatsChanged(heartbeat.from());
             }
         });
         if (before == null
@@ -164,7 +165,7 @@ final class Heartbeats implements LoopBody {
             long silentAt = last.at() + config.silence().toNanos();
             if (last.isRecent() && now >= silentAt) {
                 heard.put(entry.getKey(), new Heard(last.at(), List.of(), Map.of(), false));
-                berths.values().forEach(berth -> berth.heartbeatsChanged(entry.getKey()));
+                handles.values().forEach(handle -> handle.heartbeatsChanged(entry.getKey()));
                 update();
             } else if (last.isRecent()) {
                 next = Math.min(next, silentAt);
@@ -175,16 +176,16 @@ final class Heartbeats implements LoopBody {
 
     private SortedMap<Long, List<Idle>> compose() {
         var byHost = new TreeMap<Long, List<Idle>>();
-        // A replica that was just added does not know its peers. Its leader would rest if this host seemed to be
+        // A replica that was just added does not know its peers. Its leader would quiesce if this host seemed to be
         // silent.
         heard.forEach((host, last) -> {
             if (!last.idle().isEmpty()) {
                 byHost.put(host, new ArrayList<>());
             }
         });
-        for (Berth berth : berths.values()) {
-            Idle idle = berth.idle();
-            for (long host : berth.hostsOfPeers()) {
+        for (ReplicaHandle handle : handles.values()) {
+            Idle idle = handle.idle();
+            for (long host : handle.hostsOfPeers()) {
                 var list = byHost.computeIfAbsent(host, any -> new ArrayList<>());
                 if (idle != null) {
                     list.add(idle);

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param self id of this host, which is its id in the shared transport; not 0
  * @param electionTimeout the shortest election timeout of its groups, at least 1 ms. An idle host sends about three
  *     heartbeats in this time to each other host, and wakes the groups of one that is silent for 65 % of it
- * @param journal the size of the journal at which all logs are forced and it begins anew, and the steps in which it grows
+ * @param journal the size of the journal at which all logs are fsynced and it begins anew, and the steps in which it grows
  */
 public record HostConfig(long clusterId, long self, Duration electionTimeout, StorageOptions journal) {
 

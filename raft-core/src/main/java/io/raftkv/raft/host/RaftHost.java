@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Runs replicas of many Raft groups in one process, at most one of each group. They share the connections of one
- * transport, the forces of one journal, and one heartbeat to each other host. An idle group runs no code at all.
+ * transport, the fsyncs of one journal, and one heartbeat to each other host. An idle group runs no code at all.
  *
  * <pre>{@code
  * host.create(replica); // once
@@ -45,8 +45,8 @@ public final class RaftHost implements AutoCloseable {
     private final Environment environment;
     private final AutoCloseable lock;
     private final ReplicaDirectories directories;
-    private final Map<Long, Berth> berths = new ConcurrentHashMap<>();
-    private final Berth.Shared shared;
+    private final Map<Long, ReplicaHandle> handles = new ConcurrentHashMap<>();
+    private final ReplicaHandle.Shared shared;
     private final SplittableRandom seeds;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -59,11 +59,11 @@ public final class RaftHost implements AutoCloseable {
         this.directories = new ReplicaDirectories(disk, config.clusterId());
         this.seeds = new SplittableRandom(environment.random().nextLong());
         var journal = directories.openJournal(config.self(), config.journal());
-        this.shared = new Berth.Shared(
+        this.shared = new ReplicaHandle.Shared(
                 config.self(),
                 transport,
-                berths,
-                new Heartbeats(config, environment, transport, berths),
+                handles,
+                new Heartbeats(config, environment, transport, handles),
                 new GroupCommit(journal, environment, this::fail),
                 new BatchTimes(config, environment::processorLoad),
                 this::fail);
@@ -152,12 +152,13 @@ public final class RaftHost implements AutoCloseable {
      * @throws IllegalStateException if the replica was not {@linkplain #create created}, or a replica of its group runs
      */
     public Environment environmentOf(Replica replica) {
-        if (!has(replica) || berths.containsKey(replica.group())) {
+        if (!has(replica) || handles.containsKey(replica.group())) {
             throw new IllegalStateException("cannot start replica " + replica + ": "
                     + (has(replica) ? "a replica of its group runs on this host" : "it was not created on this host"));
         }
         synchronized (seeds) {
-            return new Hosted(environment, seeds.split(), directories.diskOf(replica), new Berth(replica, shared));
+            return new Hosted(
+                    environment, seeds.split(), directories.diskOf(replica), new ReplicaHandle(replica, shared));
         }
     }
 
@@ -167,8 +168,8 @@ public final class RaftHost implements AutoCloseable {
      * @throws IllegalStateException if its node has not been closed
      */
     public void delete(Replica replica) {
-        Berth berth = berths.get(replica.group());
-        if (berth != null && berth.replica().equals(replica)) {
+        ReplicaHandle handle = handles.get(replica.group());
+        if (handle != null && handle.replica().equals(replica)) {
             throw new IllegalStateException(
                     "cannot delete replica " + replica + " while it runs; close its node first");
         }
@@ -194,15 +195,15 @@ public final class RaftHost implements AutoCloseable {
         switch (freight) {
             case Freight.Heartbeat heartbeat -> shared.heartbeats().receive(heartbeat);
             case Freight.OfMessage(long from, long to, long group, var message) -> {
-                Berth berth = berths.get(group);
-                if (berth != null) {
-                    berth.receive(from, message);
+                ReplicaHandle handle = handles.get(group);
+                if (handle != null) {
+                    handle.receive(from, message);
                 }
             }
             case Freight.OfSnapshot(long from, long to, long group, var part) -> {
-                Berth berth = berths.get(group);
-                if (berth != null) {
-                    berth.receive(from, part);
+                ReplicaHandle handle = handles.get(group);
+                if (handle != null) {
+                    handle.receive(from, part);
                 }
             }
         }
@@ -255,7 +256,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /** The environment of a replica: that of the host, with its own directory and random numbers. */
-    private record Hosted(Environment shared, RandomGenerator random, Disk disk, Berth berth) implements Environment {
+    private record Hosted(Environment shared, RandomGenerator random, Disk disk, ReplicaHandle handle)
+            implements Environment {
 
         @Override
         public long nanoTime() {
@@ -269,12 +271,12 @@ public final class RaftHost implements AutoCloseable {
 
         @Override
         public Transport transport() {
-            return berth;
+            return handle;
         }
 
         @Override
         public Host host() {
-            return berth;
+            return handle;
         }
 
         @Override

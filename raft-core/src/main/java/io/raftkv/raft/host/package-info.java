@@ -3,8 +3,8 @@
  * io.raftkv.raft.node.RaftNode}, whose environment shares three things with the others:
  *
  * <ul>
- *   <li>connections: a {@code Berth} is the transport of one replica, and addresses its messages to hosts;
- *   <li>forces: {@code GroupCommit} writes the new entries of all replicas to one journal;
+ *   <li>connections: a {@code ReplicaHandle} is the transport of one replica, and addresses its messages to hosts;
+ *   <li>fsyncs: {@code GroupCommit} writes the new entries of all replicas to one journal;
  *   <li>heartbeats: {@code Heartbeats} sends one to each host, which stands in for those of all idle groups.
  * </ul>
  *

@@ -20,7 +20,7 @@ final class ClientPings {
     /** How many pings may come too early, as in all implementations of gRPC. */
     private static final int MAX_EARLY = 2;
 
-    private final Connection connection;
+    private final GrpcConnection connection;
     private final long minInterval;
 
     private long lastPingAt;
@@ -31,7 +31,7 @@ final class ClientPings {
     private boolean isTimerSet;
     private int bytesWhileHolding;
 
-    ClientPings(Connection connection) {
+    ClientPings(GrpcConnection connection) {
         this.connection = connection;
         this.minInterval = TimeUnit.NANOSECONDS.convert(connection.settings().minPingInterval());
     }

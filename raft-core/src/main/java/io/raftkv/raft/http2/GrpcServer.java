@@ -58,7 +58,7 @@ public final class GrpcServer extends Server {
             BiConsumer<Channel, ChannelHandler> pipeline) {
         this.services = List.copyOf(services);
         // gRPC's reflection service finds the server in the context.
-        var served = new Services(
+        var served = new ServiceRegistry(
                 services, others, tracers, Context.ROOT.withValue(InternalServer.SERVER_CONTEXT_KEY, this));
         this.sockets = sockets.childOption(ChannelOption.SO_KEEPALIVE, true).childHandler(new ChannelInitializer<>() {
             @Override

@@ -18,12 +18,12 @@ final class IncomingFrames extends Http2FrameAdapter {
 
     private static final int MAX_REASON_BYTES = 200;
 
-    private final Connection connection;
+    private final GrpcConnection connection;
 
     /** The connection's window is refilled whatever its streams do, so one that is not read blocks no other. */
     private int uncreditedBytes;
 
-    IncomingFrames(Connection connection) {
+    IncomingFrames(GrpcConnection connection) {
         this.connection = connection;
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends a ping on a silent connection, and closes it if it stays silent. Belongs to the connection's event loop. */
 final class KeepAlive {
 
-    private final Connection connection;
+    private final GrpcConnection connection;
     private final long interval;
     private final long timeout;
 
@@ -16,7 +16,7 @@ final class KeepAlive {
     private boolean isAwaitingAnswer;
     private @Nullable Future<?> timer;
 
-    KeepAlive(Connection connection) {
+    KeepAlive(GrpcConnection connection) {
         this.connection = connection;
         this.interval = TimeUnit.NANOSECONDS.convert(connection.settings().pingInterval());
         this.timeout = TimeUnit.NANOSECONDS.convert(connection.settings().pingTimeout());

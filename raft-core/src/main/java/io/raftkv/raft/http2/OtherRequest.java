@@ -24,7 +24,7 @@ final class OtherRequest extends Stream implements ServerStreams.Response {
 
     OtherRequest(
             int id,
-            Connection connection,
+            GrpcConnection connection,
             Http2Headers headers,
             BiFunction<Http2Headers, ServerStreams.Response, ServerStreams.Request> handler) {
         super(id, connection);

@@ -19,7 +19,7 @@ final class Outbox implements Runnable {
     private final EventExecutor loop;
     private final Queue<Stream> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDue = new AtomicBoolean();
-    private final Queue<Connection> touched = new ArrayDeque<>();
+    private final Queue<GrpcConnection> touched = new ArrayDeque<>();
 
     private Outbox(EventExecutor loop) {
         this.loop = loop;

@@ -68,7 +68,7 @@ final class ServedCall<Q, A> extends Stream {
     }
 
     /** Opens the stream of a gRPC request, and passes the call to its service or refuses it. */
-    static Stream start(int id, ServerConnection connection, Http2Headers headers, Services services)
+    static Stream start(int id, ServerConnection connection, Http2Headers headers, ServiceRegistry services)
             throws Http2Exception {
         Metadata metadata;
         long timeout;
@@ -81,7 +81,7 @@ final class ServedCall<Q, A> extends Stream {
         var encoding = String.valueOf(headers.get(ENCODING, "identity"));
         var definition = services.find(headers.path());
         if (definition == null) {
-            definition = Refusal.of("Method not found: " + Services.nameIn(headers.path()));
+            definition = Refusal.of("Method not found: " + ServiceRegistry.nameIn(headers.path()));
         } else if (!encoding.equals("identity") && !encoding.equals("gzip")) {
             definition = Refusal.of("the encoding " + encoding + " is not supported; use gzip or none");
         }
@@ -101,7 +101,7 @@ final class ServedCall<Q, A> extends Stream {
             ServerMethodDefinition<Q, A> definition,
             Http2Headers headers,
             Metadata metadata,
-            Services services) {
+            ServiceRegistry services) {
         var method = definition.getMethodDescriptor();
         var tracer = services.tracers().newServerStreamTracer(method.getFullMethodName(), metadata);
         var served = new ServedCall<>(id, connection, method, headers, tracer, services.context());
@@ -261,7 +261,7 @@ final class ServedCall<Q, A> extends Stream {
             check(hasHeaders && status == null, "a message must follow the headers and precede the status");
             try {
                 sendSoon(new Data(
-                        Messages.frame(
+                        GrpcFraming.frame(
                                 method.streamResponse(message), connection().allocator()),
                         false));
             } catch (RuntimeException | Error fault) {

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -17,7 +18,9 @@ import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AsciiString;
 import io.raftkv.raft.scenario.Request;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -27,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The server's side of a connection. It turns requests into calls, and closes connections that abuse it. */
-final class ServerConnection extends Connection implements ServerStreams {
+final class ServerConnection extends GrpcConnection implements ServerStreams {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
 
@@ -46,7 +49,7 @@ final class ServerConnection extends Connection implements ServerStreams {
 
     private static final long LAST_PING_MILLIS = 1_000;
 
-    private final Services services;
+    private final ServiceRegistry services;
     private final ClientPings pings = new ClientPings(this);
 
     private Attributes attributes = Attributes.EMPTY;
@@ -62,7 +65,7 @@ final class ServerConnection extends Connection implements ServerStreams {
     /** The last stream that is served, once the client has been told. */
     private int lastServed = Integer.MAX_VALUE;
 
-    ServerConnection(ConnectionSettings settings, Services services) {
+    ServerConnection(ConnectionSettings settings, ServiceRegistry services) {
         super(settings);
         this.services = services;
     }
@@ -251,6 +254,43 @@ final class ServerConnection extends Connection implements ServerStreams {
                     "closed a connection after an internal error; this is a bug, please report it remote={}",
                     context().channel().remoteAddress(),
                     reason.getCause());
+        }
+    }
+
+    /**
+     * Refuses a request on a connection that serves nothing but gRPC. It does so when the request is complete, or when its
+     * body gets too long to wait for.
+     */
+    private static final class OnlyGrpc implements ServerStreams.Request {
+
+        private static final int LONGEST_BODY_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE / 2;
+        private static final byte[] TEXT = "this port serves only gRPC\n".getBytes(StandardCharsets.US_ASCII);
+
+        private final ServerStreams.Response response;
+        private final boolean wantsBody;
+        private final Runnable onEnd;
+        private long bytes;
+        private boolean isRefused;
+
+        OnlyGrpc(Http2Headers headers, ServerStreams.Response response, Runnable onEnd) {
+            this.response = response;
+            this.wantsBody = !AsciiString.contentEquals("HEAD", headers.method());
+            this.onEnd = onEnd;
+        }
+
+        @Override
+        public void onData(ByteBuf payload, boolean isLast) {
+            bytes += payload.readableBytes();
+            if (!isRefused && (isLast || bytes >= LONGEST_BODY_BYTES)) {
+                isRefused = true;
+                response.sendHeaders(new DefaultHttp2Headers().status("415").set("content-type", "text/plain"));
+                response.sendData(wantsBody ? Unpooled.wrappedBuffer(TEXT) : Unpooled.EMPTY_BUFFER, true, () -> {});
+            }
+        }
+
+        @Override
+        public void onEnd() {
+            onEnd.run();
         }
     }
 }

@@ -110,7 +110,7 @@ public final class SingleCall<Q, A> extends ClientCall<Q, A> {
     public void sendMessage(Q message) {
         withStream(open -> {
             open.send(new Stream.Data(
-                    Messages.frame(
+                    GrpcFraming.frame(
                             method.streamRequest(message), open.connection().allocator()),
                     false));
             open.flush();
@@ -166,7 +166,7 @@ public final class SingleCall<Q, A> extends ClientCall<Q, A> {
         }
     }
 
-    private final class ClientConnection extends Connection {
+    private final class ClientConnection extends GrpcConnection {
 
         ClientConnection() {
             super(settings);
@@ -253,7 +253,7 @@ public final class SingleCall<Q, A> extends ClientCall<Q, A> {
 
         private Metadata trailers = new Metadata();
 
-        ClientStream(Connection connection) {
+        ClientStream(GrpcConnection connection) {
             super(STREAM, connection);
         }
 

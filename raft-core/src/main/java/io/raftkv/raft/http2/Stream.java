@@ -38,7 +38,7 @@ abstract class Stream {
     private static final int BYTES_PER_TURN = 4 * Frames.MAX_PAYLOAD;
 
     private final int id;
-    private final Connection connection;
+    private final GrpcConnection connection;
 
     private final Queue<Part> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicLong unsentBytes = new AtomicLong();
@@ -64,7 +64,7 @@ abstract class Stream {
     private boolean hasPeerFinished;
     private boolean isFinishDelivered;
 
-    Stream(int id, Connection connection) {
+    Stream(int id, GrpcConnection connection) {
         this.id = id;
         this.connection = connection;
         this.sendWindow = connection.firstSendWindow();
@@ -99,7 +99,7 @@ abstract class Stream {
         return id;
     }
 
-    final Connection connection() {
+    final GrpcConnection connection() {
         return connection;
     }
 
@@ -299,7 +299,7 @@ abstract class Stream {
         isStalled = !wantsMore;
         boolean hasRest = bytes.isReadable();
         int window = connection.settings().windowBytes();
-        credit(isStalled ? window - bytes.readableBytes() : Math.max(window, Messages.missingBytes(bytes)));
+        credit(isStalled ? window - bytes.readableBytes() : Math.max(window, GrpcFraming.missingBytes(bytes)));
         if (!received.isReadable()) {
             dropReceived();
         }
@@ -325,7 +325,7 @@ abstract class Stream {
         while (!hasEnded && requested.get() > 0) {
             InputStream message;
             try {
-                message = Messages.next(bytes, connection.settings().maxMessageBytes(), isGzip);
+                message = GrpcFraming.next(bytes, connection.settings().maxMessageBytes(), isGzip);
             } catch (StatusRuntimeException refused) {
                 onBadMessage(refused.getStatus());
                 return false;

@@ -7,7 +7,7 @@
  * frames of a batch into one buffer, wakes an event loop once for all of them, and needs no promise or task for a message.
  * {@code -Draftkv.http2=grpc-netty} switches back to grpc-netty; see {@link io.raftkv.raft.http2.Http2}.
  *
- * <p>Reading order: {@code Stream} and {@code Connection}, which both sides share; {@link
+ * <p>Reading order: {@code Stream} and {@code GrpcConnection}, which both sides share; {@link
  * io.raftkv.raft.http2.GrpcServer} with {@code ServerConnection} and {@code ServedCall}; {@link
  * io.raftkv.raft.http2.SingleCall} for the other side.
  *

@@ -19,7 +19,7 @@ final class ApplyQueue<R> {
     private static final long MAX_BATCH_BYTES = 1 << 20;
 
     /**
-     * How much is read from disk between two forces. It must be more than one force covers, or an applier that has
+     * How much is read from disk between two fsyncs. It must be more than one fsync covers, or an applier that has
      * fallen behind on a busy disk would never catch up.
      */
     private static final long MAX_FETCHED_BYTES = 8 << 20;

@@ -41,7 +41,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final UnfinishedWrites unfinishedWrites;
     private final AckPolicy acks;
     private final ClientRequests<R> requests;
-    private final Leadership leadership;
+    private final LeaderTracker leadership;
     private final LogCompaction compaction;
     private final DiskSpace space;
     private final AnnouncedMembers members;
@@ -112,7 +112,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         this.snapshots = new SnapshotLoop<>(
                 stateMachine, applier, config.snapshots(), storage.freeSpace(), environment, this, metrics, onFailure);
         this.requests = new ClientRequests<>(config, raft, environment, applier, this::step);
-        this.leadership = new Leadership(raft, metrics);
+        this.leadership = new LeaderTracker(raft, metrics);
         this.compaction = new LogCompaction(config, raft, storage, space, this::step);
         this.status = RaftStatus.of(raft, applier.appliedIndex());
         this.participation = new Participation(

@@ -5,7 +5,7 @@ import io.raftkv.raft.transport.Freight.Idle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process as one of its many nodes sees it: it forces their entries together, and sends one heartbeat for all of
+ * The process as one of its many nodes sees it: it fsyncs their entries together, and sends one heartbeat for all of
  * them. {@code RaftHost} implements it. Any thread may call any method, and none blocks.
  */
 public interface Host {
@@ -17,13 +17,13 @@ public interface Host {
      */
     record Heartbeat(@Nullable Idle idle) {}
 
-    /** A node as its host sees it. Called by any thread, and must not block. */
+    /** The callbacks of a node for its host. Called by any thread, and must not block. */
     interface Guest {
 
         /** {@link #recentHeartbeat} may have changed for one of the peers. */
         void heartbeatsChanged();
 
-        /** Forces the node's own log, so that it no longer depends on the journal, and then runs {@code done}. */
+        /** Fsyncs the node's own log, so that it no longer depends on the journal, and then runs {@code done}. */
         void settle(Runnable done);
     }
 
@@ -37,7 +37,7 @@ public interface Host {
     void commit(Journal.Batch batch, Runnable whenDurable);
 
     /**
-     * When this leader should append the proposals that it would like to gather, in nanoseconds of its clock. That is
+     * When this leader should append the proposals that it holds back for a batch, in nanoseconds of its clock. That is
      * {@code now} unless many leaders of this host ask, and its processors are busy.
      *
      * @param maxWaitNanos positive
@@ -59,7 +59,7 @@ public interface Host {
     /**
      * The node has stopped.
      *
-     * @param failure why its own log could not be forced, which stops the host; null if it was forced
+     * @param failure why its own log could not be fsynced, which stops the host; null if it was fsynced
      */
     void leave(@Nullable Throwable failure);
 }

@@ -95,7 +95,7 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         this.inbox = new SnapshotInbox(disk, DIRECTORY + "/inbox");
         try {
             disk.createDirectory(DIRECTORY);
-            // A process that was killed may have renamed the file without forcing the directory.
+            // A process that was killed may have renamed the file without fsyncing the directory.
             disk.forceDirectory(DIRECTORY);
             if (file.exists()) {
                 load(savedContent());

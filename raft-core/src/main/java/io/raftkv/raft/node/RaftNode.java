@@ -253,7 +253,7 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * The nanoseconds that this node has spent forcing its log to disk since its start, including a force that is in
+     * The nanoseconds that this node has spent in fsyncs of its log since its start, including an fsync that is in
      * progress. The difference between two calls tells how much of the time between them the disk was busy.
      */
     public long diskNanos() {

@@ -65,7 +65,7 @@ final class AppendBuffer {
      *
      * @param salt the segment's salt
      * @param offset offset of the frame in the segment's file
-     * @param durableIndex the highest index that has been forced
+     * @param durableIndex the highest index that has been fsynced
      */
     void add(LogEntry entry, int salt, long offset, long durableIndex) {
         var payload = entry.payload();

@@ -18,7 +18,8 @@ final class DataDirectory {
      * @throws StorageException if the directory belongs to another server, or files are missing
      */
     static void prepare(Disk disk, Identity identity) throws IOException {
-        // A process that was killed may have renamed a file without forcing the directory. The server now relies on the
+        // A process that was killed may have renamed a file without fsyncing the directory. The server now relies on
+        // the
         // files found here, so they must survive a power loss.
         disk.forceDirectory("");
         if (!disk.exists(IdentityFile.PATH)) {

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The directory on disk that a server owns, with the few file system operations that its storage needs. Paths are
  * relative to that directory and use {@code /}. There are two implementations: {@link NioDisk}, and a simulated disk
- * that loses unforced data when the power fails.
+ * that loses data without an fsync when the power fails.
  *
  * <p>The creation, renaming or deletion of a file is certain to survive a power loss only when {@link #forceDirectory}
  * of its directory has returned.
@@ -39,7 +39,7 @@ public interface Disk {
     /** Deletes a file or an empty directory; does nothing if it does not exist. */
     void delete(String path) throws IOException;
 
-    /** Makes creations, renamings and deletions in {@code directory} durable. */
+    /** Calls fsync on {@code directory}, which makes creations, renamings and deletions in it durable. */
     void forceDirectory(String directory) throws IOException;
 
     /**

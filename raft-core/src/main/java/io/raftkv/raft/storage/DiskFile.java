@@ -29,8 +29,8 @@ public interface DiskFile extends AutoCloseable {
     void truncate(long size) throws IOException;
 
     /**
-     * Returns when everything written so far, and the length of the file, survive a power loss. After a failure,
-     * nothing written since the last success can be trusted, whatever a later call returns.
+     * Calls fsync. Returns when everything written so far, and the length of the file, survive a power loss. After a
+     * failure, nothing written since the last success can be trusted, whatever a later call returns.
      */
     void force() throws IOException;
 

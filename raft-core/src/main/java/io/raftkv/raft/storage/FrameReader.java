@@ -99,7 +99,7 @@ final class FrameReader {
         return nextOffset;
     }
 
-    /** The highest index that had been forced when the current frame was written. */
+    /** The highest index that had been fsynced when the current frame was written. */
     long durableIndex() {
         return buffer.getLong(at + Frame.DURABLE_INDEX_AT);
     }

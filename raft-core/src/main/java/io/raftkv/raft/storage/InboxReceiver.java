@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the bytes of a snapshot into the files of a {@link SnapshotInbox}, one after the other. From time to time it
- * forces the written data and notes how much is durable. A later transfer can resume from there. It also means that the
- * disk, which the log needs too, never has to force the whole snapshot at once.
+ * fsyncs the written data and records how much is durable. A later transfer can resume from there. It also means that the
+ * disk, which the log needs too, never has to fsync the whole snapshot at once.
  */
 final class InboxReceiver implements SnapshotReceiver {
-    private static final long BYTES_BETWEEN_NOTES = 16 << 20;
+    private static final long BYTES_BETWEEN_RECORDS = 16 << 20;
 
     private final Disk disk;
     private final String directory;
     private final String filesDirectory;
     private final SnapshotManifest manifest;
-    private InboxNote note;
+    private InboxProgressFile progress;
     private long offset;
 
     /** Number of the file for the next byte, the position in it, and the file itself while it is open. */
@@ -28,17 +28,17 @@ final class InboxReceiver implements SnapshotReceiver {
     private long position;
     private @Nullable DiskFile file;
 
-    /** After a failure, nothing written since the last note can be trusted. */
+    /** After a failure, nothing written since the last recorded progress can be trusted. */
     private boolean failed;
 
-    /** Continues after the durable bytes of {@code note}. */
-    InboxReceiver(Disk disk, String directory, String filesDirectory, InboxNote note) {
+    /** Continues after the durable bytes of {@code progress}. */
+    InboxReceiver(Disk disk, String directory, String filesDirectory, InboxProgressFile progress) {
         this.disk = disk;
         this.directory = directory;
         this.filesDirectory = filesDirectory;
-        this.manifest = note.manifest();
-        this.note = note;
-        this.offset = note.durableBytes();
+        this.manifest = progress.manifest();
+        this.progress = progress;
+        this.offset = progress.durableBytes();
         this.position = offset;
         while (position > 0 && position >= bytesOf(number)) {
             position -= bytesOf(number);
@@ -46,7 +46,7 @@ final class InboxReceiver implements SnapshotReceiver {
         }
     }
 
-    /** Whether the files are at least as long as the note says. */
+    /** Whether the files are at least as long as the progress file says. */
     boolean isIntact() throws IOException {
         for (int i = 0; i < number; i++) {
             if (bytesOf(i) > 0 && !hasBytes(pathOf(i), bytesOf(i))) {
@@ -77,10 +77,10 @@ final class InboxReceiver implements SnapshotReceiver {
                 offset == manifest.totalBytes(),
                 () -> "snapshot " + Long.toHexString(manifest.id()) + " is not complete: " + offset + " of "
                         + manifest.totalBytes() + " bytes are there");
-        if (note.stage() == InboxNote.Stage.RECEIVING) {
+        if (progress.stage() == InboxProgressFile.Stage.RECEIVING) {
             run(() -> {
                 createFilesWithoutBytes();
-                makeNote(InboxNote.Stage.COMPLETE);
+                makeNote(InboxProgressFile.Stage.COMPLETE);
             });
         }
     }
@@ -89,8 +89,8 @@ final class InboxReceiver implements SnapshotReceiver {
     public void close() {
         run(() -> {
             try {
-                if (!failed && offset > note.durableBytes()) {
-                    makeNote(InboxNote.Stage.RECEIVING);
+                if (!failed && offset > progress.durableBytes()) {
+                    makeNote(InboxProgressFile.Stage.RECEIVING);
                 }
             } finally {
                 closeFile();
@@ -114,23 +114,23 @@ final class InboxReceiver implements SnapshotReceiver {
                 position = 0;
             }
         }
-        if (offset - note.durableBytes() >= BYTES_BETWEEN_NOTES) {
-            makeNote(InboxNote.Stage.RECEIVING);
+        if (offset - progress.durableBytes() >= BYTES_BETWEEN_RECORDS) {
+            makeNote(InboxProgressFile.Stage.RECEIVING);
         }
     }
 
     /**
-     * The note may only claim what is already durable: first the contents and the names, then the note (known bug
-     * snapshot-not-forced). The last {@link Sector} of an incomplete file does not count, because the following bytes
-     * will be written to it.
+     * The progress file may only claim what is already durable: first the contents and the names, then the progress
+     * file (known bug snapshot-not-forced). The last {@link Sector} of an incomplete file does not count, because the
+     * following bytes will be written to it.
      */
-    private void makeNote(InboxNote.Stage stage) throws IOException {
+    private void makeNote(InboxProgressFile.Stage stage) throws IOException {
         if (file != null) {
             file.force();
         }
         disk.forceDirectory(filesDirectory);
-        note = new InboxNote(manifest, offset - position % Sector.BYTES, stage);
-        note.write(disk, directory);
+        progress = new InboxProgressFile(manifest, offset - position % Sector.BYTES, stage);
+        progress.write(disk, directory);
     }
 
     private void createFilesWithoutBytes() throws IOException {
@@ -148,7 +148,7 @@ final class InboxReceiver implements SnapshotReceiver {
     }
 
     private DiskFile createFile() throws IOException {
-        disk.delete(pathOf(number)); // left by an earlier transfer that ended before it was noted
+        disk.delete(pathOf(number)); // left by an earlier transfer that ended before it was recorded
         return disk.create(pathOf(number));
     }
 

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Makes the new entries of many logs durable with one force; see {@link JournaledLog}. It is read only after a crash.
+ * Makes the new entries of many logs durable with one fsync; see {@link JournaledLog}. It is read only after a crash.
  * The package description has its format.
  *
  * <p>Used by one thread at a time. After a method has thrown, the journal must only be closed.
@@ -70,7 +70,7 @@ public final class Journal implements AutoCloseable {
         return journal;
     }
 
-    /** Writes these batches with one force; durable on return. There must be at least one, and each needs an entry. */
+    /** Writes these batches with one fsync; durable on return. There must be at least one, and each needs an entry. */
     public void append(List<Batch> batches) throws IOException {
         current.append(batches, options.preallocationStepBytes());
     }
@@ -80,7 +80,7 @@ public final class Journal implements AutoCloseable {
         return current.bytes() >= options.segmentBytes();
     }
 
-    /** Continues in a new file. The logs that have entries in the older ones should now be forced. */
+    /** Continues in a new file. The logs that have entries in the older ones should now be fsynced. */
     public void beginCheckpoint() throws IOException {
         continueWith(current.firstNeeded());
     }

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** One file of the {@link Journal}: a header, then one record for each force. The package description has the format. */
+/** One file of the {@link Journal}: a header, then one record for each fsync. The package description has the format. */
 final class JournalFile implements AutoCloseable {
     static final String DIRECTORY = "journal";
 
@@ -69,7 +69,7 @@ final class JournalFile implements AutoCloseable {
         return end;
     }
 
-    /** Writes one record and forces it. If the file must grow, zeros follow it up to a multiple of {@code stepBytes}. */
+    /** Writes one record and fsyncs it. If the file must grow, zeros follow it up to a multiple of {@code stepBytes}. */
     void append(List<Journal.Batch> batches, long stepBytes) throws IOException {
         int length = 0;
         for (var batch : batches) {
@@ -117,7 +117,7 @@ final class JournalFile implements AutoCloseable {
     /**
      * The batches of a file, in order.
      *
-     * @param mayBeTorn whether its last record may belong to a force that never returned
+     * @param mayBeTorn whether its last record may belong to an fsync that never returned
      * @throws StorageException if the file is missing or damaged
      */
     static List<Journal.Batch> read(Disk disk, Identity owner, long number, boolean mayBeTorn) throws IOException {
@@ -131,7 +131,8 @@ final class JournalFile implements AutoCloseable {
                 batches.add(batchIn(record));
             }
         }
-        // Each record was forced before the next one was written, so a later one proves that this one had been durable.
+        // Each record was fsynced before the next one was written, so a later one proves that this one had been
+        // durable.
         boolean isDamaged = !mayBeTorn && at + RECORD_HEAD_BYTES <= bytes.limit() && bytes.getLong(at) != 0;
         for (int later = at; later < bytes.limit() && !isDamaged; later += Sector.BYTES) {
             isDamaged = recordAt(bytes, number, later) != null;

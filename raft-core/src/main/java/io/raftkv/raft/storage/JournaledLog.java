@@ -10,10 +10,10 @@ import java.util.List;
 
 /**
  * The storage of a server whose new entries become durable in a {@link Journal}. Its own log receives them, too, but is
- * forced only now and then. After a crash, the journal supplies the entries that the log has lost.
+ * fsynced only now and then. After a crash, the journal supplies the entries that the log has lost.
  *
  * <p>The journal must not bring back entries that were deleted on purpose. So its batches carry the number in the file
- * {@code epoch}, and only batches of the current epoch count. Before the log is truncated or reset, it is forced and a
+ * {@code epoch}, and only batches of the current epoch count. Before the log is truncated or reset, it is fsynced and a
  * new epoch begins.
  *
  * <p>Used by one thread at a time. Methods throw {@link StorageException} if the disk fails.
@@ -30,14 +30,14 @@ public final class JournaledLog {
     /** Entries wait in memory up to this size, which is half of the smallest {@link AppendBuffer}. */
     private static final long FLUSH_FROM_BYTES = 32 << 10;
 
-    /** Writing a batch of this size twice would cost more than a force, and would keep other groups waiting. */
-    private static final long OWN_FORCE_FROM_BYTES = 256 << 10;
+    /** Writing a batch of this size twice would cost more than an fsync, and would keep other groups waiting. */
+    private static final long OWN_FSYNC_FROM_BYTES = 256 << 10;
 
     private final Disk disk;
     private final RaftStorage storage;
     private final Replica replica;
     private volatile long epoch;
-    private List<LogEntry> unforced = new ArrayList<>();
+    private List<LogEntry> unsynced = new ArrayList<>();
 
     private JournaledLog(Disk disk, RaftStorage storage, Replica replica, long epoch) {
         this.disk = disk;
@@ -134,7 +134,7 @@ public final class JournaledLog {
             }
             storage.write(List.of(write));
             if (write instanceof Effects.Write.Append(var entries)) {
-                unforced.addAll(entries);
+                unsynced.addAll(entries);
             }
         }
     }
@@ -152,18 +152,18 @@ public final class JournaledLog {
 
     private void force() {
         storage.sync();
-        unforced.clear();
+        unsynced.clear();
     }
 
     /** The entries since the last call that are not durable yet; may be none. */
     public Journal.Batch takeBatch() {
-        if (LogEntry.sizeOf(unforced) >= OWN_FORCE_FROM_BYTES || storage.hasMoreToFree()) {
+        if (LogEntry.sizeOf(unsynced) >= OWN_FSYNC_FROM_BYTES || storage.hasMoreToFree()) {
             force();
         } else {
             storage.flushFrom(FLUSH_FROM_BYTES);
         }
-        var batch = new Journal.Batch(replica, epoch, unforced);
-        unforced = new ArrayList<>();
+        var batch = new Journal.Batch(replica, epoch, unsynced);
+        unsynced = new ArrayList<>();
         return batch;
     }
 

@@ -21,13 +21,13 @@ final class LogRecovery {
     private final Identity identity;
     private final ReadBuffer memory;
     private final LogSummary summary;
-    private final SegmentRow segments;
+    private final SegmentList segments;
     private SnapshotMetadata snapshot = SnapshotMetadata.NONE;
 
-    /** The highest durable index found in the frames of the last segment. Everything up to here had been forced. */
+    /** The highest durable index found in the frames of the last segment. Everything up to here had been fsynced. */
     private long vouchedIndex;
 
-    private LogRecovery(Disk disk, Identity identity, SegmentRow segments, ReadBuffer memory, LogSummary summary) {
+    private LogRecovery(Disk disk, Identity identity, SegmentList segments, ReadBuffer memory, LogSummary summary) {
         this.disk = disk;
         this.identity = identity;
         this.segments = segments;
@@ -38,11 +38,11 @@ final class LogRecovery {
     /**
      * Opens all segments. On return, everything that was found is durable.
      *
-     * @param segments an empty row, which receives the segments, at least one
+     * @param segments an empty list, which receives the segments, at least one
      * @param summary an empty summary, which receives the description of the log
-     * @throws StorageException if entries that had been forced are missing or damaged
+     * @throws StorageException if entries that had been fsynced are missing or damaged
      */
-    static void run(Disk disk, Identity identity, SegmentRow segments, ReadBuffer memory, LogSummary summary)
+    static void run(Disk disk, Identity identity, SegmentList segments, ReadBuffer memory, LogSummary summary)
             throws IOException {
         try {
             new LogRecovery(disk, identity, segments, memory, summary).run();
@@ -53,12 +53,12 @@ final class LogRecovery {
     }
 
     private void run() throws IOException {
-        // A process that was killed may have created, renamed or deleted files without forcing the directory. Recovery
-        // relies on the names found here, especially on that of a truncation note, so it first makes them durable.
+        // A process that was killed may have created, renamed or deleted files without fsyncing the directory. Recovery
+        // relies on the names found here, especially on that of a truncation marker, so it first makes them durable.
         disk.forceDirectory(Segment.DIRECTORY);
         NewFile.deleteLeftovers(disk, Segment.DIRECTORY);
         snapshot = findStart();
-        long truncateFrom = TruncationNote.read(disk);
+        long truncateFrom = TruncationMarker.read(disk);
         var kept = new LogFiles(disk, snapshot).deleteForgotten();
         while (kept.size() > 1 && kept.getLast() >= truncateFrom) {
             Segment.delete(disk, kept.removeLast());
@@ -73,8 +73,8 @@ final class LogRecovery {
     }
 
     /**
-     * Data that can be read may exist only in the page cache. A killed process may not have forced it, and after a
-     * failed force the system shows data that it will never write, however often it is forced. So the entries that no
+     * Data that can be read may exist only in the page cache. A killed process may not have fsynced it, and after a
+     * failed fsync the system shows data that it will never write, however often it is fsynced. So the entries that no
      * frame proves to be durable are written again, to another file, before the server relies on them.
      */
     private void makeTailDurable(long truncateFrom) throws IOException {
@@ -87,8 +87,8 @@ final class LogRecovery {
         } else {
             segments.replaceTail(Math.min(vouchedIndex, lastIndex) + 1, lastIndex);
         }
-        if (truncateFrom != TruncationNote.NONE) {
-            TruncationNote.remove(disk);
+        if (truncateFrom != TruncationMarker.NONE) {
+            TruncationMarker.remove(disk);
         }
     }
 
@@ -126,7 +126,7 @@ final class LogRecovery {
     }
 
     /**
-     * A segment was forced completely before the next one was created, so it must have all entries up to the next one.
+     * A segment was fsynced completely before the next one was created, so it must have all entries up to the next one.
      */
     private void readFinishedSegment(long firstIndex, long nextFirstIndex) throws IOException {
         var segment = readSegment(firstIndex, nextFirstIndex);
@@ -141,7 +141,7 @@ final class LogRecovery {
     private void readLastSegment(long firstIndex, long truncateFrom) throws IOException {
         vouchedIndex = firstIndex - 1;
         var segment = readSegment(firstIndex, truncateFrom);
-        if (truncateFrom == TruncationNote.NONE) {
+        if (truncateFrom == TruncationMarker.NONE) {
             requireReachesSnapshot(segment);
             requireOnlyTornTail(segment);
         } else if (summary.lastIndex() + 1 < truncateFrom) {
@@ -199,7 +199,7 @@ final class LogRecovery {
     }
 
     /**
-     * Before the snapshot was noted, the log had been forced up to the snapshot's last entry. So there can be no torn
+     * Before the snapshot was noted, the log had been fsynced up to the snapshot's last entry. So there can be no torn
      * tail before that entry.
      */
     private void requireReachesSnapshot(Segment segment) {
@@ -211,7 +211,7 @@ final class LogRecovery {
         }
     }
 
-    /** After the last entry there may only be remains of a batch that was never forced. */
+    /** After the last entry there may only be remains of a batch that was never fsynced. */
     private void requireOnlyTornTail(Segment segment) throws IOException {
         var tail = new TailScan(segment, segment.end());
         long lastIndex = summary.lastIndex();
@@ -223,7 +223,7 @@ final class LogRecovery {
         if (tail.isBlank()) {
             return;
         }
-        tail.requireNeverForced(lastIndex + 1);
+        tail.requireNeverFsynced(lastIndex + 1);
         LOG.info(
                 "discarded the incomplete last write of the log; it was never acknowledged where=\"{}\" offset={}"
                         + " bytes={} lastIndex={}",

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Creates a file atomically: after a power failure it either has its complete content or does not exist. The content is
- * written to a temporary file and forced. Only then is the file renamed, and its directory forced. So a file that
+ * written to a temporary file and fsynced. Only then is the file renamed, and its directory fsynced. So a file that
  * cannot be read under its final name has been damaged, never merely interrupted. And its content was on the disk, not
  * only in the page cache, before any reader could see it.
  */

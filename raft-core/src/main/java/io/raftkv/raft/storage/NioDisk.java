@@ -1,6 +1,7 @@
 package io.raftkv.raft.storage;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
@@ -220,7 +221,7 @@ public final class NioDisk implements Disk {
         }
     }
 
-    /** Creates a directory and its parents, and forces each new name into its parent directory. */
+    /** Creates a directory and its parents, and fsyncs the parent of each new one. */
     private static void createDurably(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
@@ -235,7 +236,7 @@ public final class NioDisk implements Disk {
             if (!Files.isDirectory(directory)) {
                 throw e;
             }
-            // Another thread has created the directory, but may not have forced it yet.
+            // Another thread has created the directory, but may not have fsynced it yet.
         }
         if (parent != null) {
             force(parent);
@@ -243,8 +244,8 @@ public final class NioDisk implements Disk {
     }
 
     /**
-     * Forces the name of a directory into its parent. Where another file system is mounted there is no such name, and the parent
-     * may be an image that cannot be forced.
+     * Makes the name of a directory durable by an fsync of its parent. Where another file system is mounted there is no
+     * such name, and the parent may be an image that cannot be fsynced.
      */
     private static void forceNameOf(Path directory) throws IOException {
         var parent = directory.getParent();
@@ -271,6 +272,57 @@ public final class NioDisk implements Disk {
         }
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
+        }
+    }
+
+    /** An open file. */
+    private record NioFile(String path, FileChannel channel) implements DiskFile {
+
+        @Override
+        public long size() throws IOException {
+            return channel.size();
+        }
+
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+            int begin = target.position();
+            while (target.hasRemaining()) {
+                if (channel.read(target, position + target.position() - begin) < 0) {
+                    break;
+                }
+            }
+            return target.position() - begin;
+        }
+
+        @Override
+        public void write(ByteBuffer[] sources, long position) throws IOException {
+            // Gathered writes use the channel's own position; reads pass theirs and do not change it. The system
+            // accepts
+            // about 1024 buffers at a time and may write only part of them, so this loop continues until everything is
+            // written.
+            channel.position(position);
+            int first = 0;
+            while (first < sources.length) {
+                channel.write(sources, first, sources.length - first);
+                while (first < sources.length && !sources[first].hasRemaining()) {
+                    first++;
+                }
+            }
+        }
+
+        @Override
+        public void truncate(long size) throws IOException {
+            channel.truncate(size);
+        }
+
+        @Override
+        public void force() throws IOException {
+            channel.force(false);
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
         }
     }
 }

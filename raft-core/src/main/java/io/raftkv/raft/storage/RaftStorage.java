@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The state that a server must keep across restarts (P Figure 2, persistent state), in its own directory: term, vote
  * and log.
  *
- * <p>{@link #write} stages writes, and {@link #sync} makes them durable. Any failure is final: after a failed force the
- * system may discard the data that it could not write, and a second force would succeed nevertheless (known bug
+ * <p>{@link #write} stages writes, and {@link #sync} makes them durable. Any failure is final: after a failed fsync the
+ * system may discard the data that it could not write, and a second fsync would succeed nevertheless (known bug
  * force-error-ignored). So this object refuses all further calls, and the server must be restarted. The restart writes
  * everything again that may not be on the disk.
  *
@@ -151,7 +151,7 @@ public final class RaftStorage implements AutoCloseable {
     }
 
     /**
-     * Returns when everything written so far survives a power loss. Does one gathered write and one force for all of
+     * Returns when everything written so far survives a power loss. Does one gathered write and one fsync for all of
      * it.
      *
      * @throws StorageException if the disk fails; this object must not be used afterwards
@@ -166,7 +166,7 @@ public final class RaftStorage implements AutoCloseable {
         }
     }
 
-    /** Passes the staged writes to the file system, without a force, if they have at least this many bytes. */
+    /** Passes the staged writes to the file system, without an fsync, if they have at least this many bytes. */
     void flushFrom(long bytes) {
         requireUsable();
         try {

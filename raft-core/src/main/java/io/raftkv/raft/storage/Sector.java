@@ -2,7 +2,7 @@ package io.raftkv.raft.storage;
 
 /**
  * The unit that a drive writes. If a drive loses power, it may destroy the whole sector that it is writing, including
- * data that had been forced before. So bytes that a server relies on never share a sector with bytes written later,
+ * data that had been fsynced before. So bytes that a server relies on never share a sector with bytes written later,
  * unless there is another copy of them.
  */
 final class Sector {

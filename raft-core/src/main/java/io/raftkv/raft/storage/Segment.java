@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
 
 /**
  * One file of the log: a header followed by frames. The file is named after the index of its first entry. Frames that
- * are written together begin at a new {@link Sector}, so writing them cannot damage data that was forced before.
+ * are written together begin at a new {@link Sector}, so writing them cannot damage data that was fsynced before.
  *
  * <p>With small batches, the file grows in steps: zeros are written together with the frames. Most appends then change
- * neither the length nor the blocks of the file, so a force writes only the data. For a large batch this would not pay off,
- * because half of the written bytes would be zeros.
+ * neither the length nor the blocks of the file, so an fsync writes only the data. For a large batch this would not pay
+ * off, because half of the written bytes would be zeros.
  */
 final class Segment implements AutoCloseable {
     static final String DIRECTORY = "log";
@@ -124,7 +124,7 @@ final class Segment implements AutoCloseable {
                 .toList();
     }
 
-    /** Deletes the file of a segment that is not open. Durable when the directory has been forced. */
+    /** Deletes the file of a segment that is not open. Durable when the directory has been fsynced. */
     static void delete(Disk disk, long firstIndex) throws IOException {
         disk.delete(pathOf(firstIndex));
     }
@@ -321,7 +321,7 @@ final class Segment implements AutoCloseable {
         file.close();
     }
 
-    /** The error for an entry that had been forced and cannot be read. */
+    /** The error for an entry that had been fsynced and cannot be read. */
     static StorageException damage(String where, long offset, long index, String evidence) {
         return StorageException.lostData(
                 where + " is damaged at byte " + offset + ": entry " + index + " cannot be read, but "
@@ -337,5 +337,43 @@ final class Segment implements AutoCloseable {
     private static String nameOf(long firstIndex) {
         String digits = Long.toString(firstIndex);
         return "0".repeat(NAME_DIGITS - digits.length()) + digits + SUFFIX;
+    }
+
+    /**
+     * The file offsets of some of a segment's entries, about one for each 4 KiB, so that any entry can be found by reading
+     * at most 4 KiB. The index needs 8 bytes of memory for each 4 KiB of log, or 2 MiB for 1 GiB.
+     */
+    private static final class SparseIndex {
+        private static final int BYTES_BETWEEN_POINTS = 4 << 10;
+
+        private final long firstIndex;
+        private int[] entries = new int[16];
+        private int[] offsets = new int[16];
+        private int size;
+
+        /** An index of a segment whose first entry is {@code firstIndex}. */
+        SparseIndex(long firstIndex) {
+            this.firstIndex = firstIndex;
+        }
+
+        /** Adds the offset of an entry, or ignores it if the last recorded one is near. */
+        void note(long index, long offset) {
+            if (size > 0 && offset - offsets[size - 1] < BYTES_BETWEEN_POINTS) {
+                return;
+            }
+            if (size == entries.length) {
+                entries = Arrays.copyOf(entries, size * 2);
+                offsets = Arrays.copyOf(offsets, size * 2);
+            }
+            entries[size] = Math.toIntExact(index - firstIndex);
+            offsets[size] = Math.toIntExact(offset);
+            size++;
+        }
+
+        /** The offset of the entry at {@code index} or of one shortly before it. There must be such an entry. */
+        long offsetAtOrBefore(long index) {
+            int point = Arrays.binarySearch(entries, 0, size, Math.toIntExact(index - firstIndex));
+            return offsets[point >= 0 ? point : -point - 2];
+        }
     }
 }

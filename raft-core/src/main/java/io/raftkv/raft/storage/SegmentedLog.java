@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The log on disk, as a row of {@link Segment}s. Appended entries wait in memory until {@link #sync}, which writes all
- * of them at once and forces the file once (group commit).
+ * The log on disk, as a list of {@link Segment}s. Appended entries wait in memory until {@link #sync}, which writes all
+ * of them at once and fsyncs the file once (group commit).
  *
  * <p>Used by one thread. After a method has thrown an {@link IOException}, the log must not be used again.
  */
@@ -26,9 +26,9 @@ final class SegmentedLog implements AutoCloseable {
     private final ReadBuffer memory = new ReadBuffer();
     private final AppendBuffer staged = new AppendBuffer();
     private final LogSummary summary = new LogSummary();
-    private final SegmentRow segments;
+    private final SegmentList segments;
 
-    /** Everything up to here has been forced. */
+    /** Everything up to here has been fsynced. */
     private long durableIndex;
 
     /**
@@ -47,7 +47,7 @@ final class SegmentedLog implements AutoCloseable {
         this.identity = identity;
         this.options = options;
         this.freeSpace = freeSpace;
-        this.segments = new SegmentRow(disk, identity, options, staged, memory);
+        this.segments = new SegmentList(disk, identity, options, staged, memory);
         LogRecovery.run(disk, identity, segments, memory, summary);
         this.durableIndex = lastIndex();
     }
@@ -121,11 +121,11 @@ final class SegmentedLog implements AutoCloseable {
         if (fromIndex > lastIndex()) {
             return;
         }
-        sync(); // if recovery finds the note, it relies on all remaining entries being durable
-        TruncationNote.write(disk, fromIndex);
+        sync(); // if recovery finds the marker, it relies on all remaining entries being durable
+        TruncationMarker.write(disk, fromIndex);
         segments.deleteFrom(fromIndex);
         segments.replaceTail(fromIndex, fromIndex - 1);
-        TruncationNote.remove(disk);
+        TruncationMarker.remove(disk);
         summary.truncate(fromIndex);
         durableIndex = lastIndex();
     }
@@ -209,14 +209,14 @@ final class SegmentedLog implements AutoCloseable {
         segments.close();
     }
 
-    /** Writes the waiting entries without forcing them, if they have at least this many bytes. */
+    /** Writes the waiting entries without fsyncing them, if they have at least this many bytes. */
     void flushFrom(long bytes) throws IOException {
         if (staged.bytes() >= bytes) {
             flush();
         }
     }
 
-    /** Writes the waiting entries without forcing them. */
+    /** Writes the waiting entries without fsyncing them. */
     private void flush() throws IOException {
         if (staged.bytes() > 0) {
             var segment = segments.last();

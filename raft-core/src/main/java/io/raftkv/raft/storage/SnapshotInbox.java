@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a snapshot from another server for a state machine, without touching its current state. The inbox has its own
- * directory and holds one snapshot, complete or not: its files in {@code files/}, and a note that describes them and
- * says how much is durable. After a power failure, a {@linkplain SnapshotReceiver#complete completed} snapshot is still
- * complete, and an incomplete one has at least the bytes that were noted.
+ * directory and holds one snapshot, complete or not: its files in {@code files/}, and a progress file that describes
+ * them and says how much is durable. After a power failure, a {@linkplain SnapshotReceiver#complete completed} snapshot
+ * is still complete, and an incomplete one has at least the bytes that were recorded.
  *
  * <p>Used by one thread at a time. All methods throw {@link StorageException} if the disk fails.
  */
@@ -31,15 +31,15 @@ public final class SnapshotInbox {
 
     /**
      * Starts to receive a snapshot, or resumes if the current one has the same manifest. After a crash, it resumes from
-     * the last note, which is at most about 16 MiB back. A snapshot with another manifest is deleted, even if it is
-     * complete.
+     * the last recorded progress, which is at most about 16 MiB back. A snapshot with another manifest is deleted, even
+     * if it is complete.
      */
     public SnapshotReceiver receive(SnapshotManifest manifest) {
         try {
-            var note = InboxNote.read(disk, directory);
-            if (note != null && note.manifest().equals(manifest)) {
-                var receiver = new InboxReceiver(disk, directory, filesDirectory, note);
-                if (note.stage() == InboxNote.Stage.COMPLETE || receiver.isIntact()) {
+            var progress = InboxProgressFile.read(disk, directory);
+            if (progress != null && progress.manifest().equals(manifest)) {
+                var receiver = new InboxReceiver(disk, directory, filesDirectory, progress);
+                if (progress.stage() == InboxProgressFile.Stage.COMPLETE || receiver.isIntact()) {
                     return receiver;
                 }
             }
@@ -52,8 +52,10 @@ public final class SnapshotInbox {
     /** The snapshot in this inbox if it is complete, otherwise {@code null}. */
     public @Nullable SnapshotManifest completed() {
         try {
-            var note = InboxNote.read(disk, directory);
-            return note != null && note.stage() == InboxNote.Stage.COMPLETE ? note.manifest() : null;
+            var progress = InboxProgressFile.read(disk, directory);
+            return progress != null && progress.stage() == InboxProgressFile.Stage.COMPLETE
+                    ? progress.manifest()
+                    : null;
         } catch (IOException e) {
             throw failed(disk, e);
         }
@@ -79,7 +81,7 @@ public final class SnapshotInbox {
     public void discard() {
         try {
             disk.createDirectory(filesDirectory);
-            InboxNote.delete(disk, directory);
+            InboxProgressFile.delete(disk, directory);
             for (String name : disk.list(filesDirectory)) {
                 disk.delete(pathOf(name));
             }
@@ -94,8 +96,8 @@ public final class SnapshotInbox {
      */
     public void discardUpTo(long appliedIndex) {
         try {
-            var note = InboxNote.read(disk, directory);
-            if (note == null || note.manifest().lastIncludedIndex() <= appliedIndex) {
+            var progress = InboxProgressFile.read(disk, directory);
+            if (progress == null || progress.manifest().lastIncludedIndex() <= appliedIndex) {
                 discard();
             }
         } catch (IOException e) {
@@ -106,9 +108,9 @@ public final class SnapshotInbox {
     private SnapshotReceiver begin(SnapshotManifest manifest) throws IOException {
         discard();
         disk.forceDirectory(filesDirectory);
-        var note = new InboxNote(manifest, 0, InboxNote.Stage.RECEIVING);
-        note.write(disk, directory);
-        return new InboxReceiver(disk, directory, filesDirectory, note);
+        var progress = new InboxProgressFile(manifest, 0, InboxProgressFile.Stage.RECEIVING);
+        progress.write(disk, directory);
+        return new InboxReceiver(disk, directory, filesDirectory, progress);
     }
 
     static StorageException failed(Disk disk, IOException cause) {

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 /**
  * Examines the bytes after the last readable frame, to distinguish a torn tail from damage.
  *
- * <p>Each frame contains the highest index that had been forced when the frame was written. So if the frame of X cannot
- * be read, but a later frame says that X had been forced, X was damaged after it had been written. Otherwise X belongs
- * to the last batch, whose force never returned. X was then never acknowledged and may be discarded.
+ * <p>Each frame contains the highest index that had been fsynced when the frame was written. So if the frame of X cannot
+ * be read, but a later frame says that X had been fsynced, X was damaged after it had been written. Otherwise X belongs
+ * to the last batch, whose fsync never returned. X was then never acknowledged and may be discarded.
  */
 final class TailScan {
     private static final int CHUNK_BYTES = 1 << 20;
@@ -35,8 +35,8 @@ final class TailScan {
         return true;
     }
 
-    /** @throws StorageException if a frame says that the entry at {@code index} had been forced */
-    void requireNeverForced(long index) throws IOException {
+    /** @throws StorageException if a frame says that the entry at {@code index} had been fsynced */
+    void requireNeverFsynced(long index) throws IOException {
         long end = segment.allocatedTo();
         var chunk = ByteBuffer.allocate(CHUNK_BYTES);
         var memory = new ReadBuffer();

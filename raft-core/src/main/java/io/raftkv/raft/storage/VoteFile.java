@@ -7,14 +7,14 @@ import java.nio.ByteBuffer;
 /**
  * {@code currentTerm} and {@code votedFor} on disk (P Figure 2, persistent state). If a server forgets its vote, it may
  * vote twice in a term, and two leaders may be elected. So this file must survive a crash during a write, a damaged
- * sector and a failed force.
+ * sector and a failed fsync.
  *
- * <p>The file contains the record twice, in two slots that share no {@link Sector}. Each write updates and forces the
+ * <p>The file contains the record twice, in two slots that share no {@link Sector}. Each write updates and fsyncs the
  * first slot, and only then the second. So a crash damages at most one slot, and the other one has the record from
  * before or after that write. Between writes both slots are equal, so damage to either loses nothing. The price is a
- * second force for each change of term, which is rare.
+ * second fsync for each change of term, which is rare.
  *
- * <p>After a failed force, the system may show a vote that is not on the disk. So each start writes a new file with the
+ * <p>After a failed fsync, the system may show a vote that is not on the disk. So each start writes a new file with the
  * vote that it has read, and the server relies on that vote only when the new file is durable.
  */
 final class VoteFile implements AutoCloseable {

@@ -11,13 +11,13 @@
  * <tr><td>{@code LOCK}</td><td>nothing; locked while a server runs</td><td></td></tr>
  * <tr><td>{@code identity}</td><td>the owner of this data, and the format version of the directory</td> <td>as the last
  *     file of the first start, and when a later release raises the version</td></tr>
- * <tr><td>{@code vote}</td><td>current term and vote, twice</td> <td>in place, one copy after the other, each forced;
+ * <tr><td>{@code vote}</td><td>current term and vote, twice</td> <td>in place, one copy after the other, each fsynced;
  *     as a new file at each start</td></tr>
  * <tr><td>{@code participants}</td><td>the servers that have taken part in the cluster, as far as this one knows; without
  *     this file, the list begins anew</td><td>as a new file when a server is heard for the first time or was
  *     removed</td></tr>
  * <tr><td>{@code log/00000000000000000001.log}, ...</td><td>the log; a segment is named after its first index</td>
- *     <td>appended, one force for each batch</td></tr>
+ *     <td>appended, one fsync for each batch</td></tr>
  * <tr><td>{@code log/truncation}</td><td>the first entry to be deleted, while a truncation is in progress</td>
  *     <td>once, then deleted</td></tr>
  * <tr><td>{@code log/snapshot}</td><td>the last entry that a snapshot replaces, with the configuration there; this file
@@ -31,15 +31,15 @@
  * Three rules protect what a server has acknowledged:
  *
  * <ol>
- *   <li><b>A new file gets its name last.</b> It is written under a temporary name and forced, then renamed, and then
- *       its directory is forced ({@link io.raftkv.raft.storage.NewFile}). So a file that cannot be read under its final
+ *   <li><b>A new file gets its name last.</b> It is written under a temporary name and fsynced, then renamed, and then
+ *       its directory is fsynced ({@link io.raftkv.raft.storage.NewFile}). So a file that cannot be read under its final
  *       name has been damaged, never merely interrupted.
- *   <li><b>A sector with forced bytes is not written again</b>, because a drive may destroy the whole sector (up to 4
+ *   <li><b>A sector with fsynced bytes is not written again</b>, because a drive may destroy the whole sector (up to 4
  *       KiB) that it is writing when the power fails. Each batch of the log begins at a new sector. Only {@code vote}
  *       is updated in place, and there the other copy is safe.
- *   <li><b>Bytes that can be read may not be on the disk.</b> After a failed force Linux marks the pages clean: they
- *       can be read, the next force succeeds without writing them, and the next power failure discards them. So after a
- *       failed force the server stops, and a start writes everything again that may have been affected, to a new file,
+ *   <li><b>Bytes that can be read may not be on the disk.</b> After a failed fsync Linux marks the pages clean: they
+ *       can be read, the next fsync succeeds without writing them, and the next power failure discards them. So after a
+ *       failed fsync the server stops, and a start writes everything again that may have been affected, to a new file,
  *       before it relies on it.
  * </ol>
  *
@@ -88,7 +88,7 @@
  * <tr><td>4 to 7</td><td>CRC32C of: checksum of the segment's header, offset of the frame in the file, length, and all
  *     bytes that follow this field</td> <td>includes the position, so neither a payload that looks like a frame nor a
  *     frame at a wrong place is accepted</td></tr>
- * <tr><td>8 to 15</td><td>durable index: everything up to this index had been forced when the frame became
+ * <tr><td>8 to 15</td><td>durable index: everything up to this index had been fsynced when the frame became
  *     readable</td> <td>distinguishes a torn tail from damage, see below</td></tr>
  * <tr><td>16 to 23</td><td>term</td><td></td></tr>
  * <tr><td>24 to 31</td><td>index</td><td>a second check of the sequence</td></tr>
@@ -100,7 +100,7 @@
  * </table>
  *
  * <p>The last segment may end with zeros that were allocated in advance. Most appends then change neither the length
- * nor the blocks of the file, and a force writes the data only. A segment is forced as a whole before the next one is
+ * nor the blocks of the file, and an fsync writes the data only. A segment is fsynced as a whole before the next one is
  * created. If small batches have left more than half of it empty, its entries are first written again without gaps, to
  * a new file that replaces it.
  *
@@ -117,20 +117,20 @@
  * <p>Then recovery reads and checks the whole log. If the frame of an entry X cannot be read:
  *
  * <ul>
- *   <li>in a segment that is not the last one, X had been forced: this is damage;
+ *   <li>in a segment that is not the last one, X had been fsynced: this is damage;
  *   <li>in the last segment, if any frame carries a durable index of X or more, or if the snapshot ends at X or later,
- *       X had been forced: this is damage;
- *   <li>otherwise X belongs to a batch whose force never returned. X was never acknowledged, so this is a torn tail.
+ *       X had been fsynced: this is damage;
+ *   <li>otherwise X belongs to a batch whose fsync never returned. X was never acknowledged, so this is a torn tail.
  *       Recovery ends the log before X and ignores any complete frames after it. Otherwise these could reappear after a
  *       new entry has been written in place of X.
  * </ul>
  *
  * <p>Damage stops the server with a message that names file, offset and entry. One case cannot be recognized: damage to
- * the last batch that was forced looks like a torn batch, because no later frame vouches for it. If the state machine
+ * the last batch that was fsynced looks like a torn batch, because no later frame vouches for it. If the state machine
  * has applied one of its entries, {@link io.raftkv.raft.storage.RaftStorage#recovered} notices.
  *
  * <p>Finally recovery writes a new last segment with the entries that no durable index covers. These are the entries
- * that a killed process may not have forced, or that a failed force may have lost. In the new file each frame carries
+ * that a killed process may not have fsynced, or that a failed fsync may have lost. In the new file each frame carries
  * the index of the last one as its durable index, because none of them can be read before all are durable.
  *
  * <h2>The journal</h2>
@@ -141,7 +141,7 @@
  * and epoch. {@link io.raftkv.raft.storage.JournaledLog} explains it.
  *
  * <p>A file of the journal begins with a block of 64 bytes ({@code raftkv-j}, version 1): cluster id, host id, the number
- * of the file, and the number of the first file that is still needed. Each force adds one record, at the next multiple
+ * of the file, and the number of the first file that is still needed. Each fsync adds one record, at the next multiple
  * of 4096.
  *
  * <table>
@@ -153,7 +153,7 @@
  * <tr><td>each entry</td><td>term (8), type (1), proposer (8), proposal (8), length (4), payload</td></tr>
  * </table>
  *
- * <p>Recovery copies the entries to the logs that lack them, forces these, and begins a new file. Only the last record
+ * <p>Recovery copies the entries to the logs that lack them, fsyncs these, and begins a new file. Only the last record
  * of the last file may be unreadable. As in a log, damage to that record looks like a torn write.
  */
 package io.raftkv.raft.storage;

@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A value that is built from TLS files, and rebuilt when they change. If the new files cannot be used, this is
- * logged, and the old value stays in use. A valid certificate also stays in use if the new one has expired or is not
- * valid yet. Checks the files before each use; compared with a TLS handshake, this is cheap. Thread-safe.
+ * Certificate reloading: a value that is built from TLS files, and rebuilt when they change. If the new files cannot be
+ * used, this is logged, and the old value stays in use. A valid certificate also stays in use if the new one has
+ * expired or is not valid yet. Checks the files before each use; compared with a TLS handshake, this is cheap.
+ * Thread-safe.
  *
  * @param <T> the type of the value, which must be immutable
  */

@@ -4,7 +4,7 @@ import io.raftkv.raft.core.Message;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import java.util.List;
 
-/** What the hosts of many groups send to each other over a {@link SharedTransport}. */
+/** A routed message: what the hosts of many groups send to each other over a {@link SharedTransport}. */
 public sealed interface Freight {
 
     /** Id of the host that sent it. */

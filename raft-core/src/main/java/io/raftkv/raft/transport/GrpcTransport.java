@@ -36,9 +36,9 @@ public final class GrpcTransport implements SharedTransport {
     private static final long STOP_MILLIS = 300;
 
     private final GrpcTransportConfig config;
-    private final EventLoops loops;
+    private final TransportThreads loops;
     private final TransportContext context;
-    private final Peers peers;
+    private final PeerTable peers;
     private final FreightCodec codec;
     private volatile @Nullable Consumer<Freight> freightReceiver;
     private volatile Runnable ownMessageListener = () -> {};
@@ -62,7 +62,7 @@ public final class GrpcTransport implements SharedTransport {
         this.config = config;
         var tls = TlsContexts.of(config.security());
         var http2 = Http2.chosen();
-        loops = EventLoops.create("raft-transport-" + hex(config.self()));
+        loops = TransportThreads.create("raft-transport-" + hex(config.self()));
         context = new TransportContext(
                 config,
                 registry,
@@ -72,7 +72,7 @@ public final class GrpcTransport implements SharedTransport {
                 hosts,
                 new LogLimiter(System::nanoTime),
                 new AtomicReference<>(Introductions.NONE));
-        peers = new Peers(context);
+        peers = new PeerTable(context);
         codec = new FreightCodec(context.envelopes());
     }
 
@@ -224,7 +224,7 @@ public final class GrpcTransport implements SharedTransport {
                 (channel, http2) -> {
                     if (tls != null) {
                         channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));
-                        new TlsWatch(incoming::refusedTls).watch(channel);
+                        new TlsFailureReporter(incoming::refusedTls).watch(channel);
                     }
                     channel.pipeline().addLast(http2);
                 });
@@ -243,7 +243,7 @@ public final class GrpcTransport implements SharedTransport {
             builder.channelType(loops.serverChannelType());
         } else {
             builder.sslContext(tls.server())
-                    .channelFactory(() -> loops.newServerChannel(new TlsWatch(incoming::refusedTls)));
+                    .channelFactory(() -> loops.newServerChannel(new TlsFailureReporter(incoming::refusedTls)));
         }
         return builder.build();
     }

@@ -105,7 +105,7 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
                         + " has taken part before, but this server has no data");
     }
 
-    /** The refusal for a sender that {@link Peers#hear} does not accept. */
+    /** The refusal for a sender that {@link PeerTable#hear} does not accept. */
     Refusal unknownPeer(long from) {
         return new Refusal(
                 "unknown_peer",

@@ -39,7 +39,7 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
 
     private final TransportContext context;
     private final GrpcTransportConfig config;
-    private final Peers peers;
+    private final PeerTable peers;
 
     private final Transport.Receiver receiver;
     private final Supplier<@Nullable Consumer<Freight>> host;
@@ -48,7 +48,7 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
     /** @param host supplies the receiver of other groups' messages, or null while this server hosts none */
     IncomingStreams(
             TransportContext context,
-            Peers peers,
+            PeerTable peers,
             Transport.Receiver receiver,
             Supplier<@Nullable Consumer<Freight>> host) {
         this.host = host;

@@ -32,8 +32,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * What servers ask and tell each other when they connect, so that none takes part in the cluster again without its
-     * data. Called by any thread; nothing blocks. The default methods accept every peer.
+     * The handshake: what servers ask and tell each other when they connect, so that none takes part in the cluster
+     * again without its data. Called by any thread; nothing blocks. The default methods accept every peer.
      */
     interface Introductions {
 

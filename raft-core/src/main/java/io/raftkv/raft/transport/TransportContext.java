@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 record TransportContext(
         GrpcTransportConfig config,
         MeterRegistry registry,
-        EventLoops loops,
+        TransportThreads loops,
         Http2 http2,
         @Nullable TlsContexts tls,
         HostLookup hosts,

@@ -43,7 +43,7 @@ final class Hosts {
 
     private final Map<Long, RaftHost> hosts = new HashMap<>();
     private final Map<Replica, RaftNode<Long>> nodes = new LinkedHashMap<>();
-    private final Map<Replica, Host> berths = new HashMap<>();
+    private final Map<Replica, Host> handles = new HashMap<>();
     private final Map<Long, SimulatedGroup> checked = new HashMap<>();
 
     Hosts(long seed, int machineCount, int groupCount) {
@@ -93,7 +93,7 @@ final class Hosts {
                 .withPersistEvery(new RaftNodeConfig.PersistEvery(40, 1 << 20));
         var counter = new InMemoryStateMachine<>(environment.disk(), new Counter());
         var its = checked.computeIfAbsent(group, any -> new SimulatedGroup(() -> "group " + group, raft -> turns++));
-        berths.put(replica, environment.host());
+        handles.put(replica, environment.host());
         nodes.put(replica, its.start(config, environment, counter));
     }
 
@@ -107,7 +107,7 @@ final class Hosts {
 
     /** When a host has received the last heartbeat of another, by its own clock. */
     long lastHeard(long host, long from) {
-        return berths.get(new Replica(groups.getFirst(), serverOn(host))).lastHeard(serverOn(from));
+        return handles.get(new Replica(groups.getFirst(), serverOn(host))).lastHeard(serverOn(from));
     }
 
     void restart(long id) {

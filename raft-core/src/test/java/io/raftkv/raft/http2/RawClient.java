@@ -92,7 +92,7 @@ final class RawClient implements AutoCloseable {
                     return calls.getLast();
                 })
                 .build();
-        server = new ServerConnection(SETTINGS, new Services(List.of(service), null, noTracers(), Context.ROOT));
+        server = new ServerConnection(SETTINGS, new ServiceRegistry(List.of(service), null, noTracers(), Context.ROOT));
         channel.freezeTime();
         channel.config().setAllocator(allocator);
         channel.pipeline().addLast(server);

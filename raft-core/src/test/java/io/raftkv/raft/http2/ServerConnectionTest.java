@@ -295,7 +295,7 @@ class ServerConnectionTest {
     @Test
     void clientThatDoesNotReadItsAnswersIsDisconnected() {
         client.channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-        for (int i = 0; i <= Connection.MAX_UNREAD_ANSWERS; i++) {
+        for (int i = 0; i <= GrpcConnection.MAX_UNREAD_ANSWERS; i++) {
             client.send(SETTINGS, 0, 0, new byte[0]);
         }
         assertThat(client.goodbye()).isEqualTo(Http2Error.ENHANCE_YOUR_CALM);

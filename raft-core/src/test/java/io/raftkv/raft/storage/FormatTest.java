@@ -63,7 +63,7 @@ class FormatTest {
     @Test
     void truncationOfFormat1IsFinished() throws IOException {
         for (long fromIndex : new long[] {350, 201, 120}) {
-            TruncationNote.write(new FaultyDisk(NioDisk.open(directory)).withoutForcing(), fromIndex);
+            TruncationMarker.write(new FaultyDisk(NioDisk.open(directory)).withoutForcing(), fromIndex);
             try (var storage = open(directory)) {
                 assertThat(all(storage)).isEqualTo(entries(1, fromIndex - 1, 1));
             }
@@ -99,7 +99,7 @@ class FormatTest {
             store(storage, entries(401, 410, 1));
             storage.write(List.of(new Write.Compact(snapshot(402, 1))));
         }
-        TruncationNote.write(new FaultyDisk(NioDisk.open(directory)).withoutForcing(), 405);
+        TruncationMarker.write(new FaultyDisk(NioDisk.open(directory)).withoutForcing(), 405);
         var segments = StoredServer.segments(directory).stream().filter(name -> name.endsWith(".log"));
         String segment = "log/" + segments.reduce((earlier, later) -> later).orElseThrow();
         for (String file : List.of("identity", "vote", "log/snapshot", "log/truncation", segment)) {

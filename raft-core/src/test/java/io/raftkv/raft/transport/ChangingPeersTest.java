@@ -54,13 +54,13 @@ class ChangingPeersTest {
         var context = new TransportContext(
                 servers.config(1),
                 new SimpleMeterRegistry(),
-                EventLoops.create("closing"),
+                TransportThreads.create("closing"),
                 Http2.chosen(),
                 null,
                 HostLookup.SYSTEM,
                 new LogLimiter(System::nanoTime),
                 new AtomicReference<>(Transport.Introductions.NONE));
-        var peers = new Peers(context);
+        var peers = new PeerTable(context);
         var streams = new IncomingStreams(context, peers, Transport.Receiver.NONE, () -> null);
         var service = ServerServiceDefinition.builder(SendMethod.RECEIVER.getServiceName())
                 .addMethod(SendMethod.RECEIVER, streams);

@@ -16,14 +16,14 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** gRPC's framing of messages within a stream: a byte that says whether it is compressed, its length, the message. */
-final class Messages {
+final class GrpcFraming {
 
     private static final int PREFIX = 1 + Integer.BYTES;
 
     /** Larger messages wait outside the heap, where the objects that they were made from still take room. */
     private static final int MAX_BYTES_ON_HEAP = 32 << 10;
 
-    private Messages() {}
+    private GrpcFraming() {}
 
     /** Frames the message that a marshaller has returned. The caller must release the result. */
     static ByteBuf frame(InputStream message, ByteBufAllocator allocator) {

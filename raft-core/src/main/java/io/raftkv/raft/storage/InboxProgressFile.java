@@ -20,10 +20,12 @@ import org.slf4j.LoggerFactory;
  * @param durableBytes how many of its bytes would survive a power loss
  * @param stage whether the snapshot is complete
  */
-record InboxNote(SnapshotManifest manifest, long durableBytes, Stage stage) {
+record InboxProgressFile(SnapshotManifest manifest, long durableBytes, Stage stage) {
     static final String NAME = "manifest";
 
-    private static final Logger LOG = LoggerFactory.getLogger(InboxNote.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.storage.InboxNote");
+
     private static final FileFormat FORMAT = new FileFormat(0x7261_6674_6b76_2d6dL, 1); // "raftkv-m"
 
     /** The progress of the transfer. */
@@ -61,12 +63,13 @@ record InboxNote(SnapshotManifest manifest, long durableBytes, Stage stage) {
      * Reads the file in {@code directory}. Returns {@code null} if it does not exist or is damaged. In that case none
      * of the received bytes can be trusted, and the snapshot must be received again.
      */
-    static @Nullable InboxNote read(Disk disk, String directory) throws IOException {
+    static @Nullable InboxProgressFile read(Disk disk, String directory) throws IOException {
         var file = file(disk, directory);
         if (!file.exists()) {
             return null;
         }
-        // A process that was killed may not have forced the file's name. The server now relies on this file, so it must
+        // A process that was killed may not have fsynced the file's name. The server now relies on this file, so it
+        // must
         // survive a power loss.
         disk.forceDirectory(directory);
         var content = file.read();
@@ -78,7 +81,7 @@ record InboxNote(SnapshotManifest manifest, long durableBytes, Stage stage) {
         }
         var stage = content.getLong() == Stage.COMPLETE.code ? Stage.COMPLETE : Stage.RECEIVING;
         long durableBytes = content.getLong();
-        return new InboxNote(
+        return new InboxProgressFile(
                 new SnapshotManifest(content.getLong(), content.getLong(), files(content)), durableBytes, stage);
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Simulated work takes no time, so slow disks stand in for the queues of an overloaded host. Host 1 leads all groups. */
-class GatheringTest {
+class ProposalBatchingTest {
     private static final int MANY = 10;
     private static final Duration SLOW_FORCE = Duration.ofMillis(30);
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(20);
@@ -84,7 +84,7 @@ class GatheringTest {
     }
 
     @Test
-    void followersOfAGatheringLeaderHearFromItThreeTimesPerElectionTimeoutAlsoWhenTheLoadEnds() {
+    void followersOfABatchingLeaderHearFromItThreeTimesPerElectionTimeoutAlsoWhenTheLoadEnds() {
         start(7, MANY);
         overload();
         write(hosts.groups, 100);
@@ -127,7 +127,7 @@ class GatheringTest {
 
     /** The target is left out: it gives up its writes if the refusal does not arrive together with TimeoutNow. */
     @Test
-    void transferOfTheLeadershipTakesGatheredWritesToTheNextLeader() {
+    void transferOfTheLeadershipTakesHeldBackWritesToTheNextLeader() {
         start(6, MANY);
         overload();
         write(hosts.groups, 100);
@@ -137,13 +137,13 @@ class GatheringTest {
             write(hosts.groups, 1);
         }
         hosts.simulation.runFor(SLOW_FORCE.multipliedBy(3));
-        var gathered = List.of(hosts.add(group, 1, 1), hosts.add(group, 3, 1));
+        var heldBack = List.of(hosts.add(group, 1, 1), hosts.add(group, 3, 1));
         hosts.simulation.runFor(Duration.ofMillis(5));
         assertThat(log.commitIndex()).as("nothing was appended").isEqualTo(log.lastIndex());
 
         transferAll();
 
-        assertThat(gathered.stream().map(hosts::await)).doesNotContainNull();
+        assertThat(heldBack.stream().map(hosts::await)).doesNotContainNull();
         assertThat(hosts.leaderOf(group, 3)).isEqualTo(2);
     }
 
@@ -186,7 +186,7 @@ class GatheringTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void gatheredWriteTakesEffectAtMostOnceIfItsLeaderIsLost(long seed) {
+    void heldBackWriteTakesEffectAtMostOnceIfItsLeaderIsLost(long seed) {
         start(seed, MANY);
         overload();
         write(hosts.groups, 100 + hosts.simulation.random("faults").nextInt(20));

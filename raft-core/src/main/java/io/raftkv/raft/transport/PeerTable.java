@@ -29,9 +29,10 @@ import org.slf4j.LoggerFactory;
  * candidate that is needed for a majority (P 6: servers accept requests of both even if they are not in their latest
  * configuration). Only servers that were members once and have been removed are refused.
  */
-final class Peers {
+final class PeerTable {
 
-    private static final Logger log = LoggerFactory.getLogger(Peers.class);
+    /** The name is part of the log format. */
+    private static final Logger log = LoggerFactory.getLogger("io.raftkv.raft.transport.Peers");
 
     /**
      * How long the lanes of a removed server stay open, because its last messages, which may tell it that it was
@@ -67,7 +68,7 @@ final class Peers {
     private LongConsumer onLeft = peer -> {};
 
     /** Starts with the peers in the transport's configuration. */
-    Peers(TransportContext context) {
+    PeerTable(TransportContext context) {
         this.context = context;
         ownAddress = context.config().listenAddresses().stream()
                 // Other machines cannot connect to the wildcard address.

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * peer's window allow, and ends them if the connection fails. {@link IncomingFrames} handles what arrives. Belongs to one
  * event loop.
  */
-abstract class Connection extends ByteToMessageDecoder {
+abstract class GrpcConnection extends ByteToMessageDecoder {
 
     /** The size of a call's headers, as HTTP/2 counts it. */
     private static final int MAX_HEADER_BYTES = 16 << 10;
@@ -69,7 +69,7 @@ abstract class Connection extends ByteToMessageDecoder {
     private boolean isFlushing;
     private boolean isClosed;
 
-    Connection(ConnectionSettings settings) {
+    GrpcConnection(ConnectionSettings settings) {
         this.settings = settings;
     }
 

@@ -12,14 +12,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What the calls of one server need from it. Immutable. */
-final class Services {
+final class ServiceRegistry {
 
     private final Map<AsciiString, ServerMethodDefinition<?, ?>> byPath = new HashMap<>();
     private final @Nullable HandlerRegistry others;
     private final ServerStreamTracer.Factory tracers;
     private final Context context;
 
-    Services(
+    ServiceRegistry(
             List<ServerServiceDefinition> services,
             @Nullable HandlerRegistry others,
             ServerStreamTracer.Factory tracers,

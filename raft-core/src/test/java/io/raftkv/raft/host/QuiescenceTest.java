@@ -17,19 +17,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RestingGroupsTest {
+class QuiescenceTest {
     private static final long GROUP = 2;
     private static final List<Link> LINKS =
             List.of(new Link(1, 2), new Link(2, 1), new Link(1, 3), new Link(3, 1), new Link(2, 3), new Link(3, 2));
 
-    private static Hosts resting(long seed, int machines, int groups) {
+    private static Hosts quiesced(long seed, int machines, int groups) {
         var hosts = new Hosts(seed, machines, groups);
         hosts.runFor(8);
-        assertRests(hosts);
+        assertQuiesces(hosts);
         return hosts;
     }
 
-    private static void assertRests(Hosts hosts) {
+    private static void assertQuiesces(Hosts hosts) {
         long before = hosts.turns;
         hosts.runFor(5);
         assertThat(hosts.turns - before).as("turns of the replicas' loops").isZero();
@@ -41,7 +41,7 @@ class RestingGroupsTest {
 
     @Test
     void idleGroupsRunNoLoopAndKeepTheirLeadersWhenWorkArrives() {
-        var hosts = resting(1, 3, 10);
+        var hosts = quiesced(1, 3, 10);
         var terms =
                 hosts.groups.stream().map(group -> hosts.node(group, 1).term()).toList();
         hosts.runFor(60);
@@ -54,7 +54,7 @@ class RestingGroupsTest {
         }
 
         hosts.runFor(3);
-        assertRests(hosts);
+        assertQuiesces(hosts);
         assertThat(hosts.groups.stream().map(group -> hosts.node(group, 1).term()))
                 .isEqualTo(terms);
     }
@@ -62,7 +62,7 @@ class RestingGroupsTest {
     @ParameterizedTest
     @ValueSource(ints = {30, 120, 175, 260})
     void hostsFallIntoStepAndSendAboutThreeHeartbeatsPerElectionTimeout(int lateMillis) {
-        var hosts = resting(8, 3, 1);
+        var hosts = quiesced(8, 3, 1);
         hosts.machines.kill(3);
         hosts.simulation.runFor(Duration.ofMillis(lateMillis));
         hosts.restart(3);
@@ -85,7 +85,7 @@ class RestingGroupsTest {
 
     @Test
     void heartbeatsOfAHostLeaveTogetherWithAMessageOfTheTransportsOwnGroup() {
-        var hosts = resting(9, 3, 1);
+        var hosts = quiesced(9, 3, 1);
         var ownMessages = new TreeSet<Long>();
         var heartbeats = new ArrayList<Long>();
         long leader = hosts.machines.leaders().getFirst();
@@ -104,8 +104,8 @@ class RestingGroupsTest {
     }
 
     @Test
-    void groupWhoseLeaderCrashesElectsAnotherAsSoonAsWithoutRestAndRestsAgain() {
-        var hosts = resting(2, 3, 1);
+    void groupWhoseLeaderCrashesElectsAnotherAsSoonAsWithoutQuiescenceAndQuiescesAgain() {
+        var hosts = quiesced(2, 3, 1);
         long leader = hosts.leaderOf(GROUP, 1);
         long follower = followerOf(hosts);
 
@@ -114,12 +114,12 @@ class RestingGroupsTest {
 
         assertThat(hosts.leaderOf(GROUP, follower)).isBetween(1L, 3L).isNotEqualTo(leader);
         hosts.runFor(3);
-        assertRests(hosts);
+        assertQuiesces(hosts);
     }
 
     @Test
     void groupWakesWithAThirdOfItsElectionTimeoutLeftWhenAHostFallsSilent() {
-        var hosts = resting(10, 3, 1);
+        var hosts = quiesced(10, 3, 1);
         long leader = hosts.leaderOf(GROUP, 1);
         long follower = followerOf(hosts);
         hosts.machines.pause(leader);
@@ -134,7 +134,7 @@ class RestingGroupsTest {
 
     @Test
     void followersNoticeThatTheirLeaderHasStoppedAlthoughItsHostGoesOn() {
-        var hosts = resting(3, 3, 2);
+        var hosts = quiesced(3, 3, 2);
         long leader = hosts.leaderOf(GROUP, 1);
         long follower = followerOf(hosts);
 
@@ -151,8 +151,8 @@ class RestingGroupsTest {
     /** No request wakes the group here. */
     @ParameterizedTest
     @MethodSource("setsOfLinks")
-    void restingGroupHasALeaderIfAndOnlyIfAMajorityIsConnected(int cutLinks) {
-        var hosts = resting(cutLinks, 3, 1);
+    void quiescedGroupHasALeaderIfAndOnlyIfAMajorityIsConnected(int cutLinks) {
+        var hosts = quiesced(cutLinks, 3, 1);
         var cut = new ArrayList<Link>();
         IntStream.range(0, LINKS.size()).filter(i -> (cutLinks >> i & 1) == 1).forEach(i -> cut.add(LINKS.get(i)));
         var connected = LINKS.stream()
@@ -171,8 +171,8 @@ class RestingGroupsTest {
     }
 
     @Test
-    void restingLeaderThatIsCutOffServesNoRead() {
-        var hosts = resting(4, 3, 1);
+    void quiescedLeaderThatIsCutOffServesNoRead() {
+        var hosts = quiesced(4, 3, 1);
         long leader = hosts.leaderOf(GROUP, 1);
 
         hosts.machines.network().unplug(leader);
@@ -181,26 +181,26 @@ class RestingGroupsTest {
     }
 
     @Test
-    void followerThatReturnsCatchesUpWithARestingGroup() {
-        var hosts = resting(5, 3, 1);
+    void followerThatReturnsCatchesUpWithAQuiescedGroup() {
+        var hosts = quiesced(5, 3, 1);
         long follower = followerOf(hosts);
         long leader = hosts.leaderOf(GROUP, 1);
         hosts.machines.crash(follower);
         hosts.await(hosts.add(GROUP, leader, 1));
         hosts.runFor(3);
-        assertRests(hosts);
+        assertQuiesces(hosts);
 
         hosts.restart(follower);
         hosts.runFor(3);
 
         assertThat(hosts.node(GROUP, follower).status().appliedIndex())
                 .isEqualTo(hosts.node(GROUP, leader).status().appliedIndex());
-        assertRests(hosts);
+        assertQuiesces(hosts);
     }
 
     @Test
     void learnerThatStartsLateOnAnEmptyHostReceivesTheLog() {
-        var hosts = resting(6, 4, 1);
+        var hosts = quiesced(6, 4, 1);
         var learner = new MembershipChange.Step.AddLearner(Hosts.serverOn(4), RaftHost.addressOf(4));
         assertThat(hosts.await(hosts.node(GROUP, 1).changeMembers(MembershipChange.of(learner))))
                 .isNotNull();
@@ -211,12 +211,12 @@ class RestingGroupsTest {
 
         assertThat(hosts.node(GROUP, 4).status().appliedIndex())
                 .isEqualTo(hosts.node(GROUP, 1).status().appliedIndex());
-        assertRests(hosts);
+        assertQuiesces(hosts);
     }
 
     @Test
     void groupAcceptsWritesAgainWhenItsDiskHasRoom() {
-        var hosts = resting(7, 3, 1);
+        var hosts = quiesced(7, 3, 1);
         long follower = followerOf(hosts);
         hosts.machines.disk(follower).leaveRoomFor(8 << 20);
         hosts.await(hosts.add(GROUP, follower, 1));

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * @param channelType type of the sockets that connect
  * @param serverChannelType type of the sockets that listen
  */
-record EventLoops(
+record TransportThreads(
         EventLoopGroup group, Class<? extends Channel> channelType, Class<? extends ServerChannel> serverChannelType) {
 
     private static final int CORES_FOR_ONE_THREAD = 4;
@@ -34,15 +34,15 @@ record EventLoops(
     /** How long the threads may take to close their sockets when they are stopped. */
     private static final long STOP_MILLIS = 500;
 
-    static EventLoops create(String name) {
+    static TransportThreads create(String name) {
         var threads = new DefaultThreadFactory(name, true);
         int count = Runtime.getRuntime().availableProcessors() <= CORES_FOR_ONE_THREAD ? 1 : 2;
         return Epoll.isAvailable()
-                ? new EventLoops(
+                ? new TransportThreads(
                         new MultiThreadIoEventLoopGroup(count, threads, EpollIoHandler.newFactory()),
                         EpollSocketChannel.class,
                         EpollServerSocketChannel.class)
-                : new EventLoops(
+                : new TransportThreads(
                         new MultiThreadIoEventLoopGroup(count, threads, NioIoHandler.newFactory()),
                         NioSocketChannel.class,
                         NioServerSocketChannel.class);

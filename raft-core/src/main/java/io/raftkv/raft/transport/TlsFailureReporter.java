@@ -12,12 +12,12 @@ import java.util.function.BiConsumer;
  * Reports accepted connections whose TLS handshake failed, because they are closed silently. For grpc-netty it is a
  * handler of the listening socket, which passes on accepted connections.
  */
-final class TlsWatch extends ChannelInboundHandlerAdapter {
+final class TlsFailureReporter extends ChannelInboundHandlerAdapter {
 
     private final BiConsumer<SocketAddress, String> onFailure;
 
     /** @param onFailure called by an event loop with the address of the other side and the reason */
-    TlsWatch(BiConsumer<SocketAddress, String> onFailure) {
+    TlsFailureReporter(BiConsumer<SocketAddress, String> onFailure) {
         this.onFailure = onFailure;
     }
 

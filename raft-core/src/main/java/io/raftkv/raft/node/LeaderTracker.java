@@ -6,9 +6,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Observes the leader from turn to turn. Logs changes of role and leader for the operator. */
-final class Leadership {
+final class LeaderTracker {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.node.Leadership");
 
     private final Raft raft;
     private final RaftMetrics metrics;
@@ -17,7 +18,7 @@ final class Leadership {
     private long lastTermWithLeader;
     private RoleName role = RoleName.FOLLOWER;
 
-    Leadership(Raft raft, RaftMetrics metrics) {
+    LeaderTracker(Raft raft, RaftMetrics metrics) {
         this.raft = raft;
         this.metrics = metrics;
         this.term = raft.currentTerm();

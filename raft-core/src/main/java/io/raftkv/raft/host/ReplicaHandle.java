@@ -19,24 +19,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The place of one replica in its host, from the start of its node to its end: that node's host and transport. */
-final class Berth implements Host, Transport {
+/** Connects one replica to its host while its node runs. It is that node's {@link Host} and {@link Transport}. */
+final class ReplicaHandle implements Host, Transport {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Berth.class);
+    /** The name is part of the log format. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.raftkv.raft.host.Berth");
 
     /** How many servers outside the configuration can be answered. */
-    private static final int MAX_STRANGERS = 16;
+    private static final int MAX_NON_MEMBERS = 16;
 
     /**
      * What the replicas of a host share.
      *
      * @param self id of the host
-     * @param berths the running replicas, by group
+     * @param handles the running replicas, by group
      */
     record Shared(
             long self,
             SharedTransport transport,
-            Map<Long, Berth> berths,
+            Map<Long, ReplicaHandle> handles,
             Heartbeats heartbeats,
             GroupCommit groupCommit,
             BatchTimes batchTimes,
@@ -51,7 +52,7 @@ final class Berth implements Host, Transport {
     private volatile Set<Long> hostsOfPeers = Set.of();
 
     /** The same for former members, and for servers that may know a later configuration than this one (P 6). */
-    private final Map<Long, Long> strangers = new ConcurrentHashMap<>();
+    private final Map<Long, Long> nonMembers = new ConcurrentHashMap<>();
 
     private volatile @Nullable Guest guest;
     private volatile Receiver receiver = Receiver.NONE;
@@ -59,7 +60,7 @@ final class Berth implements Host, Transport {
     private volatile boolean isClosed;
     private volatile boolean hasLeft;
 
-    Berth(Replica replica, Shared shared) {
+    ReplicaHandle(Replica replica, Shared shared) {
         this.replica = replica;
         this.shared = shared;
     }
@@ -109,10 +110,10 @@ final class Berth implements Host, Transport {
     }
 
     private void rememberStranger(long server, long host) {
-        if (strangers.size() >= MAX_STRANGERS && !strangers.containsKey(server)) {
-            strangers.clear();
+        if (nonMembers.size() >= MAX_NON_MEMBERS && !nonMembers.containsKey(server)) {
+            nonMembers.clear();
         }
-        strangers.put(server, host);
+        nonMembers.put(server, host);
     }
 
     void heartbeatsChanged(long host) {
@@ -140,7 +141,7 @@ final class Berth implements Host, Transport {
     @Override
     public void admit(Guest node) {
         guest = node;
-        Berth other = shared.berths().putIfAbsent(replica.group(), this);
+        ReplicaHandle other = shared.handles().putIfAbsent(replica.group(), this);
         if (other != null) {
             throw new IllegalStateException(
                     "cannot start replica " + replica + " while replica " + other.replica + " runs on this host");
@@ -186,7 +187,7 @@ final class Berth implements Host, Transport {
         } else {
             shared.onFailure().accept(failure);
         }
-        shared.berths().remove(replica.group(), this);
+        shared.handles().remove(replica.group(), this);
         shared.heartbeats().updateReceivers();
     }
 
@@ -245,7 +246,7 @@ final class Berth implements Host, Transport {
     /** 0 if nothing can be sent to this server. */
     private long hostOf(long server) {
         Long host = members.get(server);
-        return isClosed ? 0 : host != null ? host : strangers.getOrDefault(server, 0L);
+        return isClosed ? 0 : host != null ? host : nonMembers.getOrDefault(server, 0L);
     }
 
     @Override

@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
  * A file that exists while the end of the log is being deleted. It contains the index of the first deleted entry.
  *
  * <p>A power failure during a truncation can leave some of the deleted segments without others, or a file with its old
- * length and holes of zeros. Without this note, that would look like damage to entries that had been forced. With it,
+ * length and holes of zeros. Without this marker, that would look like damage to entries that had been fsynced. With it,
  * recovery knows that the entries were being deleted, and finishes the truncation.
  */
-final class TruncationNote {
+final class TruncationMarker {
     private static final String NAME = "truncation";
     private static final String PATH = Segment.DIRECTORY + "/" + NAME;
     private static final FileFormat FORMAT = new FileFormat(0x7261_6674_6b76_2d74L, 1); // "raftkv-t"
@@ -19,7 +19,7 @@ final class TruncationNote {
     /** No truncation is in progress. */
     static final long NONE = Long.MAX_VALUE;
 
-    private TruncationNote() {}
+    private TruncationMarker() {}
 
     /** Announces that the entry at {@code fromIndex} and all later ones will be deleted; durable on return. */
     static void write(Disk disk, long fromIndex) throws IOException {
@@ -27,8 +27,8 @@ final class TruncationNote {
     }
 
     /**
-     * Removes the note after the truncation; durable on return. Nothing may be appended before, or recovery could
-     * delete the new entries because of the old note.
+     * Removes the marker after the truncation; durable on return. Nothing may be appended before, or recovery could
+     * delete the new entries because of the old marker.
      */
     static void remove(Disk disk) throws IOException {
         disk.delete(PATH);

@@ -11,11 +11,11 @@ import java.util.List;
  * by step before they are deleted.
  *
  * <p>Each segment ends where the next one begins, even if its file contains more frames. So one new file is enough to
- * replace the end of the log, and data that was forced before stays untouched; see {@link #replaceTail}.
+ * replace the end of the log, and data that was fsynced before stays untouched; see {@link #replaceTail}.
  *
  * <p>Used by one thread.
  */
-final class SegmentRow implements AutoCloseable {
+final class SegmentList implements AutoCloseable {
     /**
      * A last segment smaller than this fraction of a full one is replaced completely. Otherwise there would be more and
      * more small files.
@@ -35,12 +35,12 @@ final class SegmentRow implements AutoCloseable {
     private final ArrayDeque<Segment> forgotten = new ArrayDeque<>();
 
     /**
-     * An empty row, to which segments can be added.
+     * An empty list, to which segments can be added.
      *
      * @param frames used by methods that rewrite entries; must be empty then
      * @param memory used by the same methods for reading
      */
-    SegmentRow(Disk disk, Identity identity, StorageOptions options, AppendBuffer frames, ReadBuffer memory) {
+    SegmentList(Disk disk, Identity identity, StorageOptions options, AppendBuffer frames, ReadBuffer memory) {
         this.disk = disk;
         this.identity = identity;
         this.options = options;
@@ -146,13 +146,13 @@ final class SegmentRow implements AutoCloseable {
     /** The size of these segments on disk. */
     LogSize size() {
         long bytes = 0;
-        for (Segment segment : segments) { // no stream, because this runs after each force
+        for (Segment segment : segments) { // no stream, because this runs after each fsync
             bytes += segment.allocatedTo();
         }
         return new LogSize(segments.size(), bytes);
     }
 
-    /** Closes all files; the row is empty afterwards. */
+    /** Closes all files; the list is empty afterwards. */
     @Override
     public void close() throws IOException {
         segments.addAll(forgotten);
