@@ -5,7 +5,6 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.bootstrap.ServerBootstrap;
@@ -13,7 +12,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.raftkv.raft.http2.ConnectionSettings;
-import io.raftkv.raft.http2.GrpcServer;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.server.api.flow.ChargedConnection;
 import io.raftkv.server.api.flow.RequestFrames;
@@ -261,26 +259,19 @@ public final class ClientPorts implements AutoCloseable {
                                 .map(service -> ServerInterceptors.intercept(RequestReader.of(service), routed)))
                 .map(service -> ServerInterceptors.intercept(service, RequestFrames.INTERCEPTOR))
                 .toList();
-        var server = Http2.chosen() == Http2.LEAN
-                ? new GrpcServer(
-                        new ServerBootstrap()
-                                .group(loops.acceptors(), loops.workers())
-                                .channel(loops.channelType())
-                                .localAddress(address),
+        var sockets = new ServerBootstrap()
+                .group(loops.acceptors(), loops.workers())
+                .channel(loops.channelType())
+                .localAddress(address);
+        var server = Http2.chosen()
+                .newServer(
+                        sockets,
                         settings,
                         served,
                         new UnimplementedServices(),
                         callLimit.largeRequests(),
-                        protocols::addTo)
-                : settings.applyTo(NettyServerBuilder.forAddress(address))
-                        .channelType(loops.channelType())
-                        .bossEventLoopGroup(loops.acceptors())
-                        .workerEventLoopGroup(loops.workers())
-                        .protocolNegotiator(protocols)
-                        .addServices(served)
-                        .addStreamTracerFactory(callLimit.largeRequests())
-                        .fallbackHandlerRegistry(new UnimplementedServices())
-                        .build();
+                        protocols::addTo,
+                        builder -> builder.protocolNegotiator(protocols));
         CallRights.requireFor(server.getServices());
         try {
             servers.add(server.start());

@@ -28,7 +28,7 @@ public record ConnectionSettings(
     }
 
     /** Makes a server of grpc-netty behave like a {@link GrpcServer} with these settings. */
-    public NettyServerBuilder applyTo(NettyServerBuilder server) {
+    NettyServerBuilder applyTo(NettyServerBuilder server) {
         if (pingInterval.isPositive()) {
             server.keepAliveTime(pingInterval.toNanos(), TimeUnit.NANOSECONDS)
                     .keepAliveTimeout(pingTimeout.toNanos(), TimeUnit.NANOSECONDS);

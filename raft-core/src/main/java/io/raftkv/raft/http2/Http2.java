@@ -1,6 +1,35 @@
 package io.raftkv.raft.http2;
 
-/** The implementations of HTTP/2 that can carry gRPC. They work together, so each process can choose its own. */
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.HandlerRegistry;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The implementations of HTTP/2 that can carry gRPC. They work together, so each process can choose its own. Every gRPC
+ * port and every stream to a peer is created here, so the choice holds for all of them. A channel for many calls is always
+ * grpc-netty's, because this package has none.
+ */
 public enum Http2 {
     /** This package. */
     LEAN,
@@ -9,6 +38,11 @@ public enum Http2 {
 
     /** The system property that chooses: {@code lean}, the default, or {@code grpc-netty}. */
     public static final String PROPERTY = "raftkv.http2";
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+
+    /** Bytes that a call may buffer before it is not ready. Further messages wait in the caller's queue, where they are counted. */
+    private static final int READY_BYTES = 1 << 20;
 
     /**
      * The implementation that {@link #PROPERTY} names.
@@ -23,5 +57,79 @@ public enum Http2 {
             default ->
                 throw new IllegalArgumentException("-D" + PROPERTY + "=" + name + ": must be lean or grpc-netty");
         };
+    }
+
+    /**
+     * A server that has not started yet. The first six parameters are those of {@link GrpcServer}; with grpc-netty,
+     * {@code negotiation} takes the place of {@code pipeline}, and sets up TLS and other protocols.
+     */
+    public Server newServer(
+            ServerBootstrap sockets,
+            ConnectionSettings settings,
+            List<ServerServiceDefinition> services,
+            @Nullable HandlerRegistry others,
+            ServerStreamTracer.Factory tracers,
+            BiConsumer<Channel, ChannelHandler> pipeline,
+            Consumer<NettyServerBuilder> negotiation) {
+        if (this == LEAN) {
+            return new GrpcServer(sockets, settings, services, others, tracers, pipeline);
+        }
+        var socket = sockets.config();
+        var builder = settings.applyTo(NettyServerBuilder.forAddress(socket.localAddress()))
+                .channelFactory(socket.channelFactory()::newChannel)
+                .bossEventLoopGroup(socket.group())
+                .workerEventLoopGroup(socket.childGroup())
+                .addServices(services)
+                .addStreamTracerFactory(tracers)
+                .fallbackHandlerRegistry(others);
+        negotiation.accept(builder);
+        return builder.build();
+    }
+
+    /**
+     * A call with a connection of its own, and without retries. It must be cancelled in the end, which closes the
+     * connection. The parameters are those of {@link SingleCall}.
+     */
+    public <Q, A> ClientCall<Q, A> newCall(
+            Bootstrap socket,
+            ConnectionSettings settings,
+            @Nullable SslContext tls,
+            String authority,
+            MethodDescriptor<Q, A> method) {
+        if (this == LEAN) {
+            socket.option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
+            if (Epoll.isAvailable()) {
+                socket.option(EpollChannelOption.TCP_USER_TIMEOUT, (int)
+                        settings.pingTimeout().toMillis());
+            }
+            return new SingleCall<>(socket, settings, tls, authority, method, READY_BYTES);
+        }
+        var config = socket.config();
+        var channel = secured(NettyChannelBuilder.forAddress(config.remoteAddress()), tls)
+                .overrideAuthority(authority)
+                .eventLoopGroup(config.group())
+                .channelFactory(config.channelFactory()::newChannel, InetSocketAddress.class)
+                .directExecutor()
+                .offloadExecutor(config.group())
+                .disableRetry()
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .keepAliveTime(settings.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(settings.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                .maxInboundMessageSize(settings.maxMessageBytes())
+                .build();
+        return new SimpleForwardingClientCall<>(
+                channel.newCall(method, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES))) {
+            @Override
+            public void cancel(@Nullable String message, @Nullable Throwable cause) {
+                super.cancel(message, cause);
+                channel.shutdownNow();
+            }
+        };
+    }
+
+    /** Sets up TLS, or plain text if {@code tls} is null, without a proxy. */
+    public static NettyChannelBuilder secured(NettyChannelBuilder channel, @Nullable SslContext tls) {
+        channel.proxyDetector(target -> null).disableServiceConfigLookUp();
+        return tls == null ? channel.usePlaintext() : channel.sslContext(tls);
     }
 }

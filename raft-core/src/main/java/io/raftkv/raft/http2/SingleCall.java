@@ -17,6 +17,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
@@ -24,7 +25,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the type of requests
  * @param <A> the type of responses
  */
-public final class SingleCall<Q, A> extends ClientCall<Q, A> {
+final class SingleCall<Q, A> extends ClientCall<Q, A> {
 
     private static final int STREAM = 1;
 
     private final Bootstrap socket;
     private final ConnectionSettings settings;
-    private final @Nullable Function<Channel, SslHandler> tls;
+    private final @Nullable SslContext tls;
     private final String authority;
     private final MethodDescriptor<Q, A> method;
     private final int readyBelowBytes;
@@ -57,14 +57,14 @@ public final class SingleCall<Q, A> extends ClientCall<Q, A> {
      * Prepares a call; {@link #start} connects.
      *
      * @param socket has one event loop, the type of socket and the server's address
-     * @param tls creates the handler for TLS; null for plain text
-     * @param authority the server's {@code host:port}
+     * @param tls null for plain text
+     * @param authority the server's {@code host:port}; with TLS, its certificate must name the host
      * @param readyBelowBytes how much may wait to be sent before {@link #isReady} becomes false
      */
-    public SingleCall(
+    SingleCall(
             Bootstrap socket,
             ConnectionSettings settings,
-            @Nullable Function<Channel, SslHandler> tls,
+            @Nullable SslContext tls,
             String authority,
             MethodDescriptor<Q, A> method,
             int readyBelowBytes) {
@@ -87,7 +87,7 @@ public final class SingleCall<Q, A> extends ClientCall<Q, A> {
                     @Override
                     protected void initChannel(Channel opened) {
                         if (tls != null) {
-                            opened.pipeline().addLast(tls.apply(opened));
+                            opened.pipeline().addLast(newTlsHandler(tls, opened));
                         }
                         opened.pipeline().addLast(new ClientConnection());
                     }
@@ -99,6 +99,16 @@ public final class SingleCall<Q, A> extends ClientCall<Q, A> {
                 close(Status.UNAVAILABLE.withCause(attempt.cause()), new Metadata());
             }
         });
+    }
+
+    private SslHandler newTlsHandler(SslContext context, Channel opened) {
+        int colon = authority.lastIndexOf(':');
+        String host = authority.substring(0, colon).replace("[", "").replace("]", "");
+        var engine = context.newEngine(opened.alloc(), host, Integer.parseInt(authority.substring(colon + 1)));
+        var parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        return new SslHandler(engine);
     }
 
     @Override

@@ -8,8 +8,8 @@
  * {@code -Draftkv.http2=grpc-netty} switches back to grpc-netty; see {@link io.raftkv.raft.http2.Http2}.
  *
  * <p>Reading order: {@code Stream} and {@code GrpcConnection}, which both sides share; {@link
- * io.raftkv.raft.http2.GrpcServer} with {@code ServerConnection} and {@code ServedCall}; {@link
- * io.raftkv.raft.http2.SingleCall} for the other side.
+ * io.raftkv.raft.http2.GrpcServer} with {@code ServerConnection} and {@code ServedCall}; {@code
+ * SingleCall} for the other side.
  *
  * <p>It accepts messages compressed with gzip, but compresses none. It ignores priorities and never pushes.
  */

@@ -4,12 +4,8 @@ import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.netty.bootstrap.ServerBootstrap;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.http2.CallReset;
-import io.raftkv.raft.http2.GrpcServer;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.transport.proto.RaftTransportGrpc;
@@ -196,9 +192,14 @@ public final class GrpcTransport implements SharedTransport {
                 .addMethod(SendMethod.RECEIVER, incoming)
                 .build());
         config.services().forEach(service -> services.add(service.bindService()));
-        var server = context.http2() == Http2.LEAN
-                ? leanServer(address, services, incoming)
-                : grpcServer(address, services, incoming);
+        var server = PeerChannels.newServer(
+                context.http2(),
+                address,
+                loops,
+                context.connectionSettings(),
+                context.tls(),
+                services,
+                incoming::refusedTls);
         try {
             server.start();
         } catch (IOException e) {
@@ -206,46 +207,6 @@ public final class GrpcTransport implements SharedTransport {
             throw new ListenException(address, e);
         }
         servers.add(server);
-    }
-
-    private Server leanServer(
-            InetSocketAddress address, List<ServerServiceDefinition> services, IncomingStreams incoming) {
-        var sockets = new ServerBootstrap()
-                .group(loops.group())
-                .channel(loops.serverChannelType())
-                .localAddress(address);
-        var tls = context.tls();
-        return new GrpcServer(
-                sockets,
-                context.connectionSettings(),
-                services,
-                null,
-                new CallReset(StreamEnd.factory()),
-                (channel, http2) -> {
-                    if (tls != null) {
-                        channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));
-                        new TlsFailureReporter(incoming::refusedTls).watch(channel);
-                    }
-                    channel.pipeline().addLast(http2);
-                });
-    }
-
-    private Server grpcServer(
-            InetSocketAddress address, List<ServerServiceDefinition> services, IncomingStreams incoming) {
-        var builder = context.connectionSettings()
-                .applyTo(NettyServerBuilder.forAddress(address))
-                .bossEventLoopGroup(loops.group())
-                .workerEventLoopGroup(loops.group())
-                .addStreamTracerFactory(new CallReset(StreamEnd.factory()))
-                .addServices(services);
-        var tls = context.tls();
-        if (tls == null) {
-            builder.channelType(loops.serverChannelType());
-        } else {
-            builder.sslContext(tls.server())
-                    .channelFactory(() -> loops.newServerChannel(new TlsFailureReporter(incoming::refusedTls)));
-        }
-        return builder.build();
     }
 
     private static void awaitTermination(Server server) {

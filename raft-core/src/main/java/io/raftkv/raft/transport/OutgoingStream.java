@@ -1,22 +1,13 @@
 package io.raftkv.raft.transport;
 
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollChannelOption;
-import io.raftkv.raft.http2.Http2;
-import io.raftkv.raft.http2.SingleCall;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to connect to a peer and, if the peer accepts it, the stream that carries messages to the peer. It is one
@@ -27,19 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
 
-    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
-
     /** The kernel still accepts connections for a suspended process, so the Welcome needs a timeout, too. */
     private static final int WELCOME_TIMEOUT_MILLIS = 2_000;
 
-    /** Bytes that gRPC may buffer before further messages wait in this transport's queue, where they are counted. */
-    private static final int READY_BYTES = 1 << 20;
-
     private final PeerLink owner;
-
-    /** The connection, if grpc-netty provides it; a {@link SingleCall} has its own. */
-    private final @Nullable ManagedChannel channel;
-
     private final ClientCall<RaftProto.Envelope, RaftProto.Welcome> call;
     private boolean welcomed;
     private boolean ended;
@@ -52,56 +34,19 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
      */
     OutgoingStream(InetSocketAddress address, String server, EventLoop loop, TransportContext context, PeerLink owner) {
         this.owner = owner;
-        if (context.http2() == Http2.LEAN) {
-            channel = null;
-            call = leanCall(address, server, loop, context);
-        } else {
-            channel = grpcChannel(address, server, loop, context);
-            call = channel.newCall(SendMethod.SENDER, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES));
-        }
-        var unused = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private static ClientCall<RaftProto.Envelope, RaftProto.Welcome> leanCall(
-            InetSocketAddress address, String server, EventLoop loop, TransportContext context) {
-        var settings = context.connectionSettings();
         var socket = new Bootstrap()
                 .group(loop)
                 .channel(context.loops().channelType())
-                .remoteAddress(address)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
-        if (Epoll.isAvailable()) {
-            socket.option(EpollChannelOption.TCP_USER_TIMEOUT, (int)
-                    settings.pingTimeout().toMillis());
-        }
+                .remoteAddress(address);
         var tls = context.tls();
-        return new SingleCall<>(
-                socket,
-                settings,
-                tls == null
-                        ? null
-                        : opened -> tls.newClientHandler(
-                                opened, Addresses.parse(server).getFirst()),
-                server,
-                SendMethod.SENDER,
-                READY_BYTES);
-    }
-
-    private static ManagedChannel grpcChannel(
-            InetSocketAddress address, String server, EventLoop loop, TransportContext context) {
-        var settings = context.connectionSettings();
-        return PeerChannels.secured(NettyChannelBuilder.forAddress(address), context.tls())
-                .overrideAuthority(server)
-                .eventLoopGroup(loop)
-                .channelType(context.loops().channelType(), InetSocketAddress.class)
-                .directExecutor()
-                .offloadExecutor(loop)
-                .disableRetry()
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-                .keepAliveTime(settings.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
-                .keepAliveTimeout(settings.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
-                .maxInboundMessageSize(settings.maxMessageBytes())
-                .build();
+        call = context.http2()
+                .newCall(
+                        socket,
+                        context.connectionSettings(),
+                        tls == null ? null : tls.client(),
+                        server,
+                        SendMethod.SENDER);
+        var unused = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Connects and sends the Hello. */
@@ -125,9 +70,6 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     void close() {
         ended = true;
         call.cancel("closed by the sender", null);
-        if (channel != null) {
-            channel.shutdownNow();
-        }
     }
 
     @Override

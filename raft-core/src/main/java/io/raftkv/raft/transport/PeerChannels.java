@@ -8,17 +8,26 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.ServerBootstrap;
+import io.raftkv.raft.http2.CallReset;
+import io.raftkv.raft.http2.ConnectionSettings;
+import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Connections to other services of a server, on the same port as the transport ({@link GrpcTransportConfig#services}).
  */
 public final class PeerChannels {
+
+    /** gRPC's default. */
+    private static final int MAX_MESSAGE_BYTES = 4 << 20;
 
     private final @Nullable TlsContexts tls;
 
@@ -60,7 +69,9 @@ public final class PeerChannels {
 
     @SuppressWarnings("deprecation") // the replacement would register the resolver for the whole program
     private NettyChannelBuilder to(InetSocketAddress address) {
-        return secured(NettyChannelBuilder.forTarget("server:///").nameResolverFactory(HostResolver.of(address)), tls);
+        return Http2.secured(
+                NettyChannelBuilder.forTarget("server:///").nameResolverFactory(HostResolver.of(address)),
+                tls == null ? null : tls.client());
     }
 
     /**
@@ -77,6 +88,7 @@ public final class PeerChannels {
      * Offers a service on a peer port before there is a transport. Streams of peers are refused as if this server were
      * down. The caller must shut the result down before it starts the transport.
      *
+     * @param service is called by the thread of its connection, so it must not block
      * @throws ListenException if this server cannot listen on the address
      */
     public Server listen(InetSocketAddress address, BindableService service) {
@@ -87,20 +99,55 @@ public final class PeerChannels {
                     return new ServerCall.Listener<>() {};
                 })
                 .build();
-        var builder = NettyServerBuilder.forAddress(address).addService(service).addService(noTransport);
-        if (tls != null) {
-            builder.sslContext(tls.server());
-        }
+        var http2 = Http2.chosen();
+        var services = List.of(service.bindService(), noTransport);
+        var settings = TransportContext.connectionSettings(MAX_MESSAGE_BYTES);
+        var threads = TransportThreads.create("raft-peer-port");
+        var server = newServer(http2, address, threads, settings, tls, services, (remote, reason) -> {});
         try {
-            return builder.build().start();
+            server.start();
         } catch (IOException e) {
+            threads.close();
             throw new ListenException(address, e);
         }
+        threads.closeAfter(server);
+        return server;
     }
 
-    /** Sets up TLS or plain text, without a proxy. */
-    static NettyChannelBuilder secured(NettyChannelBuilder channel, @Nullable TlsContexts tls) {
-        channel.proxyDetector(target -> null).disableServiceConfigLookUp();
-        return tls == null ? channel.usePlaintext() : channel.sslContext(tls.client());
+    /**
+     * A server for a peer port that has not started yet.
+     *
+     * @param onTlsFailure see {@link TlsFailureReporter}
+     */
+    static Server newServer(
+            Http2 http2,
+            InetSocketAddress address,
+            TransportThreads threads,
+            ConnectionSettings settings,
+            @Nullable TlsContexts tls,
+            List<ServerServiceDefinition> services,
+            BiConsumer<SocketAddress, String> onTlsFailure) {
+        return http2.newServer(
+                new ServerBootstrap()
+                        .group(threads.group())
+                        .channel(threads.serverChannelType())
+                        .localAddress(address),
+                settings,
+                services,
+                null,
+                new CallReset(StreamEnd.factory()),
+                (channel, handler) -> {
+                    if (tls != null) {
+                        channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));
+                        new TlsFailureReporter(onTlsFailure).watch(channel);
+                    }
+                    channel.pipeline().addLast(handler);
+                },
+                builder -> {
+                    if (tls != null) {
+                        builder.sslContext(tls.server())
+                                .channelFactory(() -> threads.newServerChannel(new TlsFailureReporter(onTlsFailure)));
+                    }
+                });
     }
 }

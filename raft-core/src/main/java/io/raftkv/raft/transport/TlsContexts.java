@@ -1,11 +1,9 @@
 package io.raftkv.raft.transport;
 
 import io.grpc.netty.GrpcSslContexts;
-import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.raftkv.raft.tls.Identity;
@@ -14,7 +12,6 @@ import io.raftkv.raft.tls.Renewed;
 import io.raftkv.raft.tls.RenewedSslContext;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -40,15 +37,6 @@ record TlsContexts(SslContext client, SslContext server) {
             case PeerSecurity.Tls tls -> renewed(tls);
             case PeerSecurity.Encrypted encrypted -> anonymous(encrypted.options());
         };
-    }
-
-    /** Secures a connection to a server, whose certificate must name the host of {@code address}. */
-    SslHandler newClientHandler(Channel channel, InetSocketAddress address) {
-        var engine = client.newEngine(channel.alloc(), address.getHostString(), address.getPort());
-        var parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        engine.setSSLParameters(parameters);
-        return new SslHandler(engine);
     }
 
     private static TlsContexts renewed(PeerSecurity.Tls tls) {

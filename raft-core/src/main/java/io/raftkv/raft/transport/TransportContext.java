@@ -47,8 +47,12 @@ record TransportContext(
 
     /** The settings of both ends of a connection between peers. */
     ConnectionSettings connectionSettings() {
+        return connectionSettings(config.maxMessageBytes());
+    }
+
+    static ConnectionSettings connectionSettings(int maxMessageBytes) {
         return new ConnectionSettings(
-                config.maxMessageBytes(),
+                maxMessageBytes,
                 WINDOW_BYTES,
                 Integer.MAX_VALUE,
                 PING_INTERVAL.dividedBy(2),

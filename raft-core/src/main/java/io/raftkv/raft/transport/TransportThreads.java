@@ -1,5 +1,6 @@
 package io.raftkv.raft.transport;
 
+import io.grpc.Server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
@@ -58,6 +59,18 @@ record TransportThreads(
         var channel = new ReflectiveChannelFactory<>(serverChannelType).newChannel();
         channel.pipeline().addLast(handler);
         return channel;
+    }
+
+    /** Stops the threads when this server has terminated. Does not block. */
+    void closeAfter(Server server) {
+        Thread.startVirtualThread(() -> {
+            try {
+                server.awaitTermination();
+                close();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     /** Closes all sockets and stops the threads. Returns when they have stopped, or after a short timeout. */

@@ -6,23 +6,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
+import io.grpc.InternalServer;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.raftkv.raft.http2.GrpcServer;
+import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.transport.PeerSecurity.ClientAuth;
 import io.raftkv.raft.transport.PeerSecurity.Tls;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Other services on the servers' own port. */
 @Timeout(600)
@@ -38,6 +44,7 @@ class PeerChannelsTest {
                     .build();
 
     private final TestServers servers = new TestServers(2);
+    private final List<Boolean> servedByLean = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void close() {
@@ -64,9 +71,41 @@ class PeerChannelsTest {
                 .hasMessage("certificate is " + missing + ", which does not exist");
     }
 
+    @ParameterizedTest
+    @CsvSource({"lean, false", "lean, true", "grpc-netty, false", "grpc-netty, true"})
+    void theChosenHttp2ServesAPeerPortBeforeAndWithItsTransport(String http2, boolean isSecured, @TempDir Path files)
+            throws InterruptedException {
+        PeerSecurity security = isSecured
+                ? TestAuthority.create(files, "authority").issue("server", "dns:localhost,ip:127.0.0.1")
+                : new PeerSecurity.Plaintext();
+        var before = System.setProperty(Http2.PROPERTY, http2);
+        try {
+            var early = new PeerChannels(security).listen(servers.address(1), echo());
+            try {
+                assertEchoed(security);
+            } finally {
+                early.shutdownNow().awaitTermination();
+            }
+            assertEcho(security);
+        } finally {
+            if (before == null) {
+                System.clearProperty(Http2.PROPERTY);
+            } else {
+                System.setProperty(Http2.PROPERTY, before);
+            }
+        }
+
+        assertThat(servedByLean).containsExactly(http2.equals("lean"), http2.equals("lean"));
+    }
+
     private void assertEcho(PeerSecurity security) {
         var one = servers.start(1, config -> config.withSecurity(security).withServices(List.of(echo())));
         var two = servers.start(2, config -> config.withSecurity(security));
+        assertEchoed(security);
+        awaitConnected(one, two);
+    }
+
+    private void assertEchoed(PeerSecurity security) {
         var address = InetSocketAddress.createUnresolved(
                 "localhost", servers.address(1).getPort());
         var hello = RaftProto.Hello.newBuilder().setProtocolVersion(5).build();
@@ -79,12 +118,12 @@ class PeerChannelsTest {
         } finally {
             channel.shutdownNow();
         }
-        awaitConnected(one, two);
     }
 
-    private static BindableService echo() {
+    private BindableService echo() {
         return () -> ServerServiceDefinition.builder("test.Echo")
                 .addMethod(ECHO, ServerCalls.asyncUnaryCall((request, response) -> {
+                    servedByLean.add(InternalServer.SERVER_CONTEXT_KEY.get() instanceof GrpcServer);
                     response.onNext(request);
                     response.onCompleted();
                 }))
