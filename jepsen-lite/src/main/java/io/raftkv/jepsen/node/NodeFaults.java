@@ -3,6 +3,7 @@ package io.raftkv.jepsen.node;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.report.MessageRow;
+import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Link;
@@ -10,7 +11,6 @@ import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.raft.sim.PartitionKind;
 import io.raftkv.raft.sim.Target;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The faults that are in force. Each lasts until its own nemesis heals it.
+ * Injects faults into nodes, and tells the network what the {@link ActiveFaults} do to a link.
  *
  * <p>The tester cannot know who leads. Where a fault asks for the leaders, it takes the node that has sent the most messages
  * to others lately.
@@ -43,18 +43,10 @@ final class NodeFaults implements Cluster {
     /** The last LATELY × nodes messages decide which node counts as the leader. */
     private static final int LATELY = 16;
 
-    /** Links that are cut; if {@code everyNanos} is positive, only every other period of that length. */
-    private record Cut(Set<Link> links, long since, long everyNanos) {
-        boolean cuts(Link link, long now) {
-            return links.contains(link) && (everyNanos == 0 || (now - since) / everyNanos % 2 == 0);
-        }
-    }
-
     private final Agenda agenda;
     private final List<Node> nodes;
     private final Consumer<MessageRow> picture;
-    private final Map<String, Cut> cuts = new LinkedHashMap<>();
-    private final Map<String, List<Fault>> badLinks = new LinkedHashMap<>();
+    private final ActiveFaults active;
     private final Map<String, Chase> chases = new LinkedHashMap<>();
     private final RandomGenerator random;
     private final Deque<Long> senders = new ArrayDeque<>();
@@ -65,6 +57,7 @@ final class NodeFaults implements Cluster {
         this.agenda = agenda;
         this.nodes = nodes;
         this.picture = picture;
+        this.active = new ActiveFaults(this, agenda::now);
     }
 
     static boolean isPossible(Fault fault) {
@@ -110,6 +103,17 @@ final class NodeFaults implements Cluster {
 
     /** Carries out a step whose fault {@linkplain #isPossible is possible}. */
     void inject(Step step) {
+        if (step.fault() instanceof Fault.Flapping(var every, var kind, var order)
+                && kind == PartitionKind.PRIMARIES
+                && order.equals(List.of(Target.Group.LEADERS))) {
+            note(0, step.nemesis() + " begins", MessageRow.Change.NONE);
+            chases.put(step.nemesis(), new Chase(random, nodes.size(), every.toNanos()));
+        } else {
+            active.apply(step).forEach(this::carryOut);
+        }
+    }
+
+    private void carryOut(Step step) {
         String nemesis = step.nemesis();
         switch (step.fault()) {
             case Fault.Kill(var target) -> strike(nemesis, target, Node::kill, "killed", MessageRow.Change.STOPS);
@@ -119,23 +123,16 @@ final class NodeFaults implements Cluster {
                 note(0, step.fault().text(), MessageRow.Change.NONE);
                 select(target).forEach(Node::resume);
             }
-            case Fault.Partition(var kind, var order) -> cut(nemesis, kind.cut(this, order), 0);
-            case Fault.Flapping(var every, var kind, var order)
-            when kind == PartitionKind.PRIMARIES && order.equals(List.of(Target.Group.LEADERS)) -> {
-                note(0, nemesis + " begins", MessageRow.Change.NONE);
-                chases.put(nemesis, new Chase(random, nodes.size(), every.toNanos()));
-            }
-            case Fault.Flapping(var every, var kind, var order) -> cut(nemesis, kind.cut(this, order), every.toNanos());
             case Fault.HealNetwork() -> {
                 note(0, nemesis + " ends", MessageRow.Change.NONE);
-                cuts.remove(nemesis);
-                chases.remove(nemesis);
-                badLinks.remove(nemesis);
+                chases.keySet().removeIf(owner -> ActiveFaults.ends(step, owner));
             }
             default -> {
                 note(0, nemesis + " begins", MessageRow.Change.NONE);
-                badLinks.computeIfAbsent(nemesis, none -> new ArrayList<>()).add(step.fault());
-                struck.add(nemesis);
+                boolean isCut = step.fault() instanceof Fault.Partition || step.fault() instanceof Fault.Flapping;
+                if (!isCut || !active.cuts().getLast().links().isEmpty()) {
+                    struck.add(nemesis);
+                }
             }
         }
     }
@@ -164,23 +161,14 @@ final class NodeFaults implements Cluster {
         }
     }
 
-    private void cut(String nemesis, Set<Link> links, long everyNanos) {
-        note(0, nemesis + " begins", MessageRow.Change.NONE);
-        cuts.put(nemesis, new Cut(links, agenda.now(), everyNanos));
-        if (!links.isEmpty()) {
-            struck.add(nemesis);
-        }
-    }
-
     private void note(long node, String text, MessageRow.Change change) {
         picture.accept(new MessageRow.Note(agenda.now(), node, text, change));
     }
 
     void healAll() {
         note(0, "all faults are healed", MessageRow.Change.NONE);
-        cuts.clear();
+        active.clear();
         chases.clear();
-        badLinks.clear();
         nodes.forEach(Node::resume);
         restart(nodes);
     }
@@ -191,22 +179,11 @@ final class NodeFaults implements Cluster {
 
     boolean isCut(Link link) {
         long now = agenda.now();
-        return cuts.values().stream().anyMatch(cut -> cut.cuts(link, now))
-                || chases.values().stream().anyMatch(chase -> chase.cuts(link, now));
+        return active.cutLinks().contains(link) || chases.values().stream().anyMatch(chase -> chase.cuts(link, now));
     }
 
     /** The delays, losses and duplicates that apply to a link. A node's messages to itself use no link. */
     List<LinkConditions> conditions(Link link) {
-        var all = new ArrayList<LinkConditions>();
-        for (List<Fault> faults : badLinks.values()) {
-            for (Fault fault : faults) {
-                if (fault instanceof Fault.Links(var conditions)) {
-                    all.add(conditions);
-                } else if (fault instanceof Fault.OneLink(var one, var conditions) && one.equals(link)) {
-                    all.add(conditions);
-                }
-            }
-        }
-        return link.from() == link.to() ? List.of() : all;
+        return link.from() == link.to() ? List.of() : active.conditions(link);
     }
 }

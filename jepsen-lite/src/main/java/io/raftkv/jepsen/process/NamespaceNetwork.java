@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Gives each server its own Linux network namespace, all connected to one bridge. A packet filter cuts a link at its
@@ -142,23 +143,13 @@ final class NamespaceNetwork implements Network {
     }
 
     @Override
-    public void setConditions(LinkConditions conditions) {
+    public void setConditions(Function<Link, LinkConditions> conditions) {
         // Links are either good or cut; see objection.
     }
 
     @Override
-    public void setConditions(Link link, LinkConditions conditions) {
-        // Links are either good or cut; see objection.
-    }
-
-    @Override
-    public void setClientConditions(Fault.ClientLinks links) {
+    public void setClientFaults(List<Fault.ClientLinks> faults) {
         // Links are either good or cut; see objectionToClientFaults.
-    }
-
-    @Override
-    public void healClients() {
-        // Client links are never faulty here.
     }
 
     @Override

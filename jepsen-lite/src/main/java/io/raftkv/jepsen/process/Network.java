@@ -6,6 +6,7 @@ import io.raftkv.raft.sim.LinkConditions;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /** The connections between servers and clients, and their faults. For one thread at a time. */
 interface Network extends AutoCloseable {
@@ -31,17 +32,11 @@ interface Network extends AutoCloseable {
     /** Cuts exactly these links and restores all others. */
     void cut(Set<Link> links);
 
-    /** Sets the conditions of all links between servers. */
-    void setConditions(LinkConditions conditions);
+    /** Gives each link between servers its conditions. */
+    void setConditions(Function<Link, LinkConditions> conditions);
 
-    /** Sets the conditions of one link. */
-    void setConditions(Link link, LinkConditions conditions);
-
-    /** Delays or loses messages between clients and servers from now on. */
-    void setClientConditions(Fault.ClientLinks links);
-
-    /** Makes all links of clients good again. */
-    void healClients();
+    /** Delays or loses messages between clients and servers as these faults say, and makes all other links of clients good. */
+    void setClientFaults(List<Fault.ClientLinks> faults);
 
     /** The reason why links of clients cannot be made bad; empty if they can. */
     String objectionToClientFaults();

@@ -1,18 +1,18 @@
 package io.raftkv.jepsen.process;
 
+import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.raft.sim.Fault;
-import io.raftkv.raft.sim.Link;
-import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.raft.sim.Target;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Injects the faults of a schedule into real servers. Everything runs on the executor's only thread. Failures that
@@ -31,8 +31,9 @@ final class ProcessNemesis {
     private final ServiceFaults service;
     private final ScheduledExecutorService executor;
     private final Consumer<RuntimeException> onFailure;
-    private @Nullable ScheduledFuture<?> flapping;
-    private @Nullable ScheduledFuture<?> strobing;
+    private final ActiveFaults active;
+    private final Map<ActiveFaults.Cut, ScheduledFuture<?>> flapping = new HashMap<>();
+    private final Map<Long, ScheduledFuture<?>> strobing = new HashMap<>();
 
     ProcessNemesis(
             RealServers servers,
@@ -51,6 +52,7 @@ final class ProcessNemesis {
         this.service = service;
         this.executor = executor;
         this.onFailure = onFailure;
+        this.active = new ActiveFaults(servers, System::nanoTime);
     }
 
     /** The reason why a fault is impossible with these processes; empty if it is possible. */
@@ -96,27 +98,35 @@ final class ProcessNemesis {
         };
     }
 
-    /**
-     * Injects a fault now, and returns whether it hit anything. A fault that hits only later runs {@code onLateHit} then,
-     * on any thread.
-     */
-    boolean inject(Fault fault, Runnable onLateHit) {
+    /** Carries out a step now. {@code onHit} gets the name of a nemesis whose fault hits something, perhaps later and on any thread. */
+    void inject(Step step, Consumer<String> onHit) {
+        for (Step due : active.apply(step)) {
+            if (inject(due.fault(), () -> onHit.accept(due.nemesis())) && due.phase() == Step.Phase.START) {
+                onHit.accept(due.nemesis());
+            }
+        }
+    }
+
+    /** Returns whether the fault hit anything. A fault that hits only later runs {@code onLateHit} then. */
+    private boolean inject(Fault fault, Runnable onLateHit) {
         return switch (fault) {
             case Fault.Kill(var target) -> each(target, servers::kill);
             case Fault.Restart(var target) -> each(target, id -> done(() -> servers.restart(id)));
             case Fault.Pause(var target) -> each(target, servers::pause);
             case Fault.Resume(var target) -> each(target, id -> done(() -> servers.resume(id)));
-            case Fault.Partition(var kind, var order) -> cut(kind.cut(servers, order), network::cut);
-            case Fault.Flapping(var every, var kind, var order) ->
-                cut(kind.cut(servers, order), links -> flap(links, every));
-            case Fault.Links(var conditions) -> done(() -> network.setConditions(conditions));
-            case Fault.OneLink(var link, var conditions) -> done(() -> network.setConditions(link, conditions));
-            case Fault.HealNetwork() -> done(this::healNetwork);
+            case Fault.Partition partition -> cutLinks();
+            case Fault.Flapping flaps -> cutLinks();
+            case Fault.Links links -> done(this::updateLinks);
+            case Fault.OneLink link -> done(this::updateLinks);
+            case Fault.HealNetwork() -> done(this::updateLinks);
+            case Fault.ClientLinks links -> done(this::updateClientLinks);
+            case Fault.HealClients() -> done(this::updateClientLinks);
             case Fault.ClockDrift(var target, var parts) -> each(target, id -> clocks.drift(servers.place(id), parts));
             case Fault.ClockJump(var target, var by) -> each(target, id -> clocks.jump(servers.place(id), by));
             case Fault.ClockFreeze(var target) -> each(target, id -> clocks.drift(servers.place(id), STANDS_STILL));
-            case Fault.ClockStrobe(var target, var by, var every) -> strobe(target, by, every);
-            case Fault.HealClock(var target) -> done(() -> healClocks(target));
+            case Fault.ClockStrobe(var target, var by, var every) ->
+                each(target, id -> done(() -> strobe(id, by, every)));
+            case Fault.HealClock(var target) -> healClocks(target);
             case Fault.Members(var change) -> members.change(change);
             case Fault.TransferLeadership(var to) -> members.transfer(to);
             case Fault.DiskCorrupt(var target, var path) -> each(target, id -> servers.damage(id, path));
@@ -152,7 +162,9 @@ final class ProcessNemesis {
 
     /** Heals everything: links, clocks and disks work, and every server runs. */
     void healAll() {
-        healNetwork();
+        active.clear();
+        updateLinks();
+        updateClientLinks();
         disks.healAll();
         service.healAll();
         for (long id : servers.ids()) {
@@ -170,50 +182,66 @@ final class ProcessNemesis {
         return isHit;
     }
 
-    private static boolean cut(Set<Link> links, Consumer<Set<Link>> how) {
-        how.accept(links);
-        return !links.isEmpty();
-    }
-
     private static boolean done(Runnable what) {
         what.run();
         return true;
     }
 
-    private void healNetwork() {
-        flapping = ended(flapping);
-        network.cut(Set.of());
-        network.setConditions(LinkConditions.GOOD);
+    /** Returns whether the latest partition cuts any link. */
+    private boolean cutLinks() {
+        updateLinks();
+        return !active.cuts().getLast().links().isEmpty();
     }
 
-    private void healClocks(Target target) {
-        strobing = ended(strobing);
-        target.in(servers).forEach(id -> clocks.heal(servers.place(id)));
-    }
-
-    private void flap(Set<Link> links, Duration every) {
-        flapping = ended(flapping);
-        var turn = new Object() {
-            private boolean isDown;
-        };
-        flapping = again(every, () -> {
-            turn.isDown = !turn.isDown;
-            network.cut(turn.isDown ? links : Set.of());
+    private void updateLinks() {
+        Runnable cut = () -> network.cut(active.cutLinks());
+        flapping.forEach((links, timer) -> {
+            if (!active.cuts().contains(links)) {
+                timer.cancel(false);
+            }
         });
+        flapping.keySet().retainAll(active.cuts());
+        active.cuts().stream()
+                .filter(links -> links.every().isPositive())
+                .forEach(links -> flapping.computeIfAbsent(links, absent -> again(links.every(), cut)));
+        cut.run();
+        network.setConditions(active::worstConditions);
     }
 
-    private boolean strobe(Target target, Duration by, Duration every) {
-        strobing = ended(strobing);
-        var ids = target.in(servers);
+    private void updateClientLinks() {
+        network.setClientFaults(active.of(Fault.ClientLinks.class).stream()
+                .map(step -> (Fault.ClientLinks) step.fault())
+                .toList());
+    }
+
+    private boolean healClocks(Target target) {
+        for (long id : target.in(servers)) {
+            endStrobe(id);
+            clocks.heal(servers.place(id));
+        }
+        // No target names a server that has been removed.
+        List.copyOf(strobing.keySet()).stream()
+                .filter(id -> !servers.ids().contains(id))
+                .forEach(this::endStrobe);
+        return true;
+    }
+
+    private void strobe(long id, Duration by, Duration every) {
+        endStrobe(id);
         var turn = new Object() {
             private boolean isBack;
         };
-        strobing = again(every, () -> {
-            var way = turn.isBack ? by.negated() : by;
-            ids.forEach(id -> clocks.jump(servers.place(id), way));
+        strobing.put(id, again(every, () -> {
+            clocks.jump(servers.place(id), turn.isBack ? by.negated() : by);
             turn.isBack = !turn.isBack;
-        });
-        return !ids.isEmpty();
+        }));
+    }
+
+    private void endStrobe(long id) {
+        ScheduledFuture<?> timer = strobing.remove(id);
+        if (timer != null) {
+            timer.cancel(false);
+        }
     }
 
     /** Repeats an action until it fails, and reports the failure, which an executor would not. */
@@ -230,12 +258,5 @@ final class ProcessNemesis {
                 0,
                 every.toNanos(),
                 TimeUnit.NANOSECONDS);
-    }
-
-    private static @Nullable ScheduledFuture<?> ended(@Nullable ScheduledFuture<?> task) {
-        if (task != null) {
-            task.cancel(false);
-        }
-        return null;
     }
 }

@@ -309,11 +309,8 @@ public final class ProcessWorld {
     private void inject(Step step) {
         try {
             recorder.fault(step);
-            boolean hit = nemesis.inject(step.fault(), () -> struck.add(step.nemesis()));
+            nemesis.inject(step, struck::add);
             nemesis.clocksAfter(step.fault()).forEach(reading -> recorder.observed("clock", reading));
-            if (hit && step.phase() == Step.Phase.START) {
-                struck.add(step.nemesis());
-            }
         } catch (RuntimeException broken) {
             failedInjections.add(
                     "the fault '" + step.fault().text() + "' could not be injected: " + broken.getMessage());

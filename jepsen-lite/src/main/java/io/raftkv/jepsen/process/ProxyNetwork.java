@@ -10,12 +10,14 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /**
  * Puts all servers on loopback, with a {@link Proxy} on every link. Servers address each other by name. Each has its
@@ -102,7 +104,7 @@ final class ProxyNetwork implements Network {
         return directory.resolve(of.name() + ".hosts");
     }
 
-    private Wire wire(Link link) {
+    Wire wire(Link link) {
         return wires.computeIfAbsent(link, absent -> new Wire());
     }
 
@@ -158,65 +160,54 @@ final class ProxyNetwork implements Network {
             if (link.from() < 0 || link.to() < 0) {
                 return;
             }
-            if (links.contains(link)) {
+            if (links.contains(link) && !wire.isCut()) {
                 wire.cut();
                 if (isReset) {
                     wire.reset();
                 }
-            } else if (wire.isCut()) {
+            } else if (!links.contains(link) && wire.isCut()) {
                 wire.mend();
             }
         });
     }
 
     @Override
-    public void setConditions(LinkConditions conditions) {
+    public void setConditions(Function<Link, LinkConditions> conditions) {
         wires.forEach((link, wire) -> {
             if (link.from() > 0 && link.to() > 0) {
-                wire.setConditions(conditions);
+                wire.setConditions(conditions.apply(link));
             }
         });
     }
 
     @Override
-    public void setConditions(Link link, LinkConditions conditions) {
-        wire(link).setConditions(conditions);
-    }
-
-    @Override
-    public void setClientConditions(Fault.ClientLinks links) {
+    public void setClientFaults(List<Fault.ClientLinks> faults) {
         for (Link link : ofClients.keySet()) {
-            if (links.client() == 0 || link.from() == -links.client()) {
-                if (links.way() != Fault.ClientLinks.Way.ANSWERS) {
-                    worsen(wire(link), links);
-                }
-                if (links.way() != Fault.ClientLinks.Way.REQUESTS) {
-                    worsen(wire(new Link(link.to(), link.from())), links);
-                }
-            }
+            var own = faults.stream()
+                    .filter(fault -> fault.client() == 0 || link.from() == -fault.client())
+                    .toList();
+            worsen(wire(link), own, Fault.ClientLinks.Way.REQUESTS);
+            worsen(wire(new Link(link.to(), link.from())), own, Fault.ClientLinks.Way.ANSWERS);
         }
     }
 
-    private static void worsen(Wire wire, Fault.ClientLinks links) {
-        if (links.lossPercent() == ALL_IS_LOST) {
+    private static void worsen(Wire wire, List<Fault.ClientLinks> faults, Fault.ClientLinks.Way way) {
+        Duration delay = LinkConditions.GOOD.maxDelay();
+        int loss = 0;
+        for (Fault.ClientLinks fault : faults) {
+            if (fault.way() == way || fault.way() == Fault.ClientLinks.Way.BOTH) {
+                delay = delay.plus(fault.delay());
+                loss = Math.max(loss, fault.lossPercent());
+            }
+        }
+        if (loss == ALL_IS_LOST) {
             wire.cut();
         } else {
             wire.setConditions(LinkConditions.GOOD
-                    .withDelays(
-                            LinkConditions.GOOD.minDelay(),
-                            LinkConditions.GOOD.maxDelay().plus(links.delay()))
-                    .withLoss(links.lossPercent()));
+                    .withDelays(LinkConditions.GOOD.minDelay(), delay)
+                    .withLoss(loss));
+            wire.mend();
         }
-    }
-
-    @Override
-    public void healClients() {
-        ofClients.keySet().forEach(link -> {
-            for (Wire wire : List.of(wire(link), wire(new Link(link.to(), link.from())))) {
-                wire.setConditions(LinkConditions.GOOD);
-                wire.mend();
-            }
-        });
     }
 
     @Override

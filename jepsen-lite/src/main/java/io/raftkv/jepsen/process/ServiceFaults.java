@@ -73,20 +73,12 @@ final class ServiceFaults {
                 setBadClients(clients, onLateHit);
                 yield false;
             }
-            case Fault.ClientLinks links -> {
-                network.setClientConditions(links);
-                yield true;
-            }
-            case Fault.HealClients() -> {
-                network.healClients();
-                yield true;
-            }
+            default -> throw new IllegalStateException("a fault of links: " + fault.text());
         };
     }
 
-    /** Makes all links of clients good and stops the extra clients. */
+    /** Stops the extra clients. */
     void healAll() {
-        network.healClients();
         endOverload();
         endBadClients();
         isAlarmed = false;

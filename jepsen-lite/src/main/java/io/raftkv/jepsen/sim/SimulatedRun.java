@@ -5,6 +5,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.KeyspaceTally;
@@ -20,8 +21,10 @@ import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.FaultInjector;
 import io.raftkv.raft.sim.Guarantees;
+import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.SimulatedCluster.StateMachines;
+import io.raftkv.raft.sim.SimulatedNetwork;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
 import java.time.Duration;
@@ -51,7 +54,7 @@ public final class SimulatedRun<A extends Invocation> {
     private final Servers<A> servers;
     private final Behaviour<A> behaviour;
     private final FaultInjector injector;
-    private final LinkFaults linkFaults;
+    private final ActiveFaults active;
     private final Recovery recovery;
     private final Recorder recorder;
     private final AnswerWatch answers;
@@ -71,7 +74,7 @@ public final class SimulatedRun<A extends Invocation> {
         this.servers = servers.apply(simulation);
         this.behaviour = behaviour;
         this.injector = new FaultInjector(simulation, cluster());
-        this.linkFaults = new LinkFaults(injector);
+        this.active = new ActiveFaults(cluster(), simulation::now);
         this.clientNetwork = new ClientNetwork(simulation);
         this.recovery = new Recovery(simulation, this.servers, injector);
         this.recorder = new Recorder(simulation::now);
@@ -211,17 +214,18 @@ public final class SimulatedRun<A extends Invocation> {
     private void inject(Step step) {
         recorder.fault(step);
         answers.disturb();
+        active.apply(step).forEach(this::carryOut);
+    }
+
+    private void carryOut(Step step) {
         BooleanSupplier tookEffect = TookEffect.on(cluster(), step.fault());
         switch (step.fault()) {
             case Fault.Pause(var target) -> servers.setPaused(target.in(cluster()), true);
             case Fault.Resume(var target) -> servers.setPaused(target.in(cluster()), false);
             default -> {}
         }
-        if (surroundings.addsLinkFaults()) {
-            linkFaults.inject(step);
-        } else {
-            injector.inject(step.fault());
-        }
+        injector.inject(step.fault());
+        restoreLinkFaults(step.fault());
         if (step.fault() instanceof Fault.OfService fault) {
             tookEffect = injectIntoService(fault);
         }
@@ -230,11 +234,34 @@ public final class SimulatedRun<A extends Invocation> {
         }
     }
 
+    /** The injector knows only the latest fault, which heals the others or replaces their conditions. */
+    private void restoreLinkFaults(Fault latest) {
+        SimulatedNetwork network = cluster().network();
+        if (latest instanceof Fault.HealNetwork) {
+            for (ActiveFaults.Cut cut : active.cuts()) {
+                if (cut.every().isZero()) {
+                    network.cut(cut.links());
+                } else {
+                    network.flap(cut.links(), cut.every());
+                }
+            }
+        }
+        if (latest instanceof Fault.HealNetwork || latest instanceof Fault.Links || latest instanceof Fault.OneLink) {
+            network.setConditions(active.worstConditions(null));
+            for (Step step : active.of(Fault.OneLink.class)) {
+                Link link = ((Fault.OneLink) step.fault()).link();
+                var now = new Link(cluster().identityOf(link.from()), cluster().identityOf(link.to()));
+                network.setConditions(now, active.worstConditions(link));
+            }
+        }
+    }
+
     private BooleanSupplier injectIntoService(Fault.OfService fault) {
         return switch (fault) {
             case Fault.ClientLinks links -> clientNetwork.begin(links);
             case Fault.HealClients() -> {
                 clientNetwork.heal();
+                active.of(Fault.ClientLinks.class).forEach(this::carryOut);
                 yield Boolean.FALSE::booleanValue;
             }
             default -> servers.inject(fault);
@@ -256,6 +283,7 @@ public final class SimulatedRun<A extends Invocation> {
 
     /** Heals all faults in force. Scheduled faults still happen. */
     public void heal() {
+        active.clear();
         injector.healAll();
         clientNetwork.heal();
         servers.heal();

@@ -23,19 +23,13 @@ import java.util.random.RandomGenerator;
  * @param patience how long a client waits for an answer
  * @param loyal this many clients, the first ones, always use the same server
  * @param crowd how many requests extra clients send in a second, all to the same server
- * @param addsLinkFaults whether link faults of several nemeses add up; otherwise each replaces the others
  */
 record Surroundings(
-        UnaryOperator<RaftNodeConfig> servers,
-        StoreLimits stores,
-        Duration patience,
-        int loyal,
-        int crowd,
-        boolean addsLinkFaults) {
+        UnaryOperator<RaftNodeConfig> servers, StoreLimits stores, Duration patience, int loyal, int crowd) {
 
     /** Clients wait for 2 s and choose another server for each request. */
     static final Surroundings USUAL =
-            new Surroundings(UnaryOperator.identity(), StoreLimits.DEFAULTS, Duration.ofSeconds(2), 0, 0, false);
+            new Surroundings(UnaryOperator.identity(), StoreLimits.DEFAULTS, Duration.ofSeconds(2), 0, 0);
 
     /** Separates these random numbers from all others of the seed. */
     private static final long STREAM = 0x5EED_C0DE;
@@ -60,8 +54,7 @@ record Surroundings(
                 storeLimits(new SplittableRandom(~limits)),
                 Duration.ofSeconds(1L << random.nextInt(4)),
                 random.nextInt(spec.clients() + 1),
-                random.nextInt(3) == 0 ? (int) power(random, 2, 9) : 0,
-                true);
+                random.nextInt(3) == 0 ? (int) power(random, 2, 9) : 0);
     }
 
     private static boolean keepsClocksInBounds(Fault fault) {
