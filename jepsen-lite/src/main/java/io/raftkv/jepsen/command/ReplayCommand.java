@@ -1,7 +1,8 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.report.ReplayableWorld;
+import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.sim.Build;
@@ -42,10 +43,10 @@ final class ReplayCommand implements Callable<Integer> {
         }
         SavedRun saved = SavedRuns.read(file, spec.commandLine());
         long begin = System.nanoTime();
-        NodeResult ofPrograms = saved.plan().spec().program() == null
-                ? null
-                : NodeWorld.of(out::println).run(saved.plan());
-        TestResult result = ofPrograms == null ? SimulatedWorld.run(saved.plan(), Build.CORRECT) : ofPrograms.result();
+        ReplayableWorld world = saved.plan().spec().program() == null
+                ? SimulatedWorld.of(saved.plan(), Build.CORRECT)
+                : NodeWorld.of(out::println).open(saved.plan(), () -> false);
+        TestResult result = Runner.run(world);
         var now = new Outcome(result);
         now.printSummary(out, (System.nanoTime() - begin) / 1e9);
         out.println(
@@ -53,7 +54,7 @@ final class ReplayCommand implements Callable<Integer> {
                         ? "history: the same, event by event (" + saved.events() + " events)"
                         : "history: different from the saved one (" + saved.events() + " events then, "
                                 + result.history().events().size() + " now): "
-                                + (ofPrograms == null ? "the code or the file has changed" : ofPrograms.timing()));
+                                + world.whyHistoriesDiffer());
         var then = new Outcome(
                 new TestResult(saved.plan().spec(), saved.plan().schedule(), result.history(), saved.findings()));
         out.println(

@@ -12,6 +12,7 @@ import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
 import io.raftkv.jepsen.workload.Workloads;
@@ -22,6 +23,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,7 +53,7 @@ import picocli.CommandLine.Spec;
 final class RunCommand implements Callable<Integer> {
 
     private static final String SIMULATION = SavedRun.SIMULATION;
-    static final String PROCESSES = "process";
+    private static final String PROCESSES = "process";
     private static final Duration USUAL_SEARCH = Duration.ofMinutes(10);
 
     /** With one of these flags and without --within, there is one test, which they describe. */
@@ -148,26 +151,27 @@ final class RunCommand implements Callable<Integer> {
         if (within != null || OF_ONE_TEST.stream().noneMatch(this::isGiven)) {
             return search(within == null ? USUAL_SEARCH : within);
         }
+        return runEach(flags.first(null, processFlags.howManyRun()), this::worldOf);
+    }
+
+    /** Runs a test for successive seeds until one is not good, and returns the exit code. */
+    private int runEach(TestSpec first, Function<Plan, World> worlds) throws IOException {
         RunReport files = reportOfRun();
-        TestSpec first = flags.first(null, processFlags.howManyRun());
-        for (int run = 0; run < runs; run++) {
-            TestSpec test = first.seed(flags.seed() + run);
+        for (int run = 1; ; run++) {
+            TestSpec test = first.seed(first.seed() + run - 1);
             long begin = System.nanoTime();
-            TestResult result = runInItsWorld(test);
-            double seconds = (System.nanoTime() - begin) / 1e9;
-            var outcome = new Outcome(result);
-            outcome.printSummary(out, seconds);
-            boolean isLast = run == runs - 1 || !result.isGood();
-            if (isLast) {
-                files.write(result);
+            World where = worlds.apply(Plan.of(test, flags.scheduleOf(test)));
+            TestResult result = files.run(where);
+            new Outcome(result).printSummary(out, (System.nanoTime() - begin) / 1e9);
+            if (run == runs && result.isGood() && test.program() != null) {
+                result.findings()
+                        .forEach(finding -> out.println("good: " + finding.check() + ": "
+                                + finding.verdict().explanation()));
             }
-            if (!result.isGood()) {
-                outcome.explain(out);
-                files.sayHowToRepeat(result);
-                return outcome.exitCode();
+            if (run == runs || !result.isGood()) {
+                return files.conclude(where, result);
             }
         }
-        return JepsenLite.GOOD;
     }
 
     private @Nullable NodeProgram program() {
@@ -202,11 +206,10 @@ final class RunCommand implements Callable<Integer> {
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }
-        var test = new ProgramTest(
-                new RunReport(out, err, SavedRun.NODES, flags.schedule(), "", report), nodeFlags.printsLogs());
         return within == null
-                ? test.run(first, runs, flags::scheduleOf)
-                : test.search(new NodeDraw(first, flags.drawnParts()), within);
+                ? runEach(first, plan -> NodeWorld.of(err::println).open(plan, () -> false))
+                : new SearchRun(reportOfRun(), first.seed(), within)
+                        .searchPrograms(new NodeDraw(first, flags.drawnParts()));
     }
 
     private boolean isGiven(String flag) {
@@ -230,17 +233,17 @@ final class RunCommand implements Callable<Integer> {
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }
-        var run = new SearchRun(out, err, reportOfRun());
+        var run = new SearchRun(reportOfRun(), flags.seed(), time);
         ProcessOptions options = processOptions();
         if (world.equals(PROCESSES)) {
-            return run.searchProcesses(ProcessDraw.of(options, workload, flags.nemesis()), options, flags.seed(), time);
+            return run.searchProcesses(ProcessDraw.of(options, workload, flags.nemesis()), options);
         }
         // The faults or the workload that the user has chosen may be impossible with processes.
         return isGiven("--world")
                         || isGiven("--nemesis")
                         || (workload != null && Workloads.create(workload).isOnlySimulated())
-                ? run.search(draw, flags.seed(), time)
-                : run.searchBothWorlds(draw, options, flags.seed(), time);
+                ? run.searchSimulation(draw)
+                : run.searchBothWorlds(draw, options);
     }
 
     private ProcessOptions processOptions() {
@@ -252,7 +255,7 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private RunReport reportOfRun() {
-        return new RunReport(out, err, world, flags.schedule(), processFlags.text(), report);
+        return new RunReport(out, err, flags.schedule(), processFlags.text(), report, nodeFlags.printsLogs());
     }
 
     /** Checks that the report can be written, before a run that may take long. */
@@ -267,14 +270,14 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    private TestResult runInItsWorld(TestSpec test) {
-        if (world.equals(SIMULATION)) {
-            return SimulatedWorld.run(test, flags.scheduleOf(test), Build.CORRECT);
-        }
-        return ProcessWorld.run(test, flags.scheduleOf(test), processOptions(), line -> {
-            err.println("seed " + test.seed() + ": " + line);
+    private World worldOf(Plan plan) {
+        Consumer<String> progress = line -> {
+            err.println("seed " + plan.spec().seed() + ": " + line);
             err.flush();
-        });
+        };
+        return world.equals(SIMULATION)
+                ? SimulatedWorld.of(plan, Build.CORRECT)
+                : ProcessWorld.of(plan, processOptions(), progress, false);
     }
 
     private ParameterException badUsage(@Nullable String message) {

@@ -1,14 +1,14 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
-import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.sim.Build;
-import io.raftkv.jepsen.sim.SimulatedWorld;
+import io.raftkv.jepsen.run.World;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -18,29 +18,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * What {@code run} leaves behind: the files of the last run, and the commands that repeat it.
  *
- * @param world where it ran
  * @param schedule the file with its faults; null if the seed determines them
  * @param processFlags the flags for servers as processes, each after a space
  * @param directory for the files; null for none
+ * @param printsLogs whether what the servers have logged is printed after each run
  */
 record RunReport(
         PrintWriter out,
         PrintWriter err,
-        String world,
         @Nullable Path schedule,
         String processFlags,
-        @Nullable Path directory) {
+        @Nullable Path directory,
+        boolean printsLogs) {
 
     private static final String LOGS = "logs";
-
-    private boolean isSimulated() {
-        return world.equals(SavedRun.SIMULATION);
-    }
-
-    /** The same for a run in another world. */
-    RunReport in(String otherWorld) {
-        return new RunReport(out, err, otherWorld, schedule, processFlags, directory);
-    }
 
     /** The directory for the output of the servers; null to discard it. */
     @Nullable
@@ -48,29 +39,41 @@ record RunReport(
         return directory == null ? null : directory.resolve(LOGS);
     }
 
-    /** Writes the files, if a directory was given. */
-    void write(TestResult result) throws IOException {
-        if (directory == null) {
-            return;
+    /** Runs the plan of a world. */
+    TestResult run(World world) {
+        TestResult result = Runner.run(world);
+        if (printsLogs && world instanceof ReplayableWorld replayable) {
+            replayable
+                    .retelling()
+                    .logs()
+                    .forEach((node, log) -> log.lines().forEach(line -> err.println(node + ": " + line)));
         }
-        var traces = new ServerTraces(directory.resolve(LOGS));
-        write(result, isSimulated() ? SimulatedWorld.retelling(planOf(result), Build.CORRECT) : traces);
-        if (!result.isViolated()) {
-            traces.delete(); // they are large
-        }
+        return result;
     }
 
-    /** The same for a run whose messages have been kept. */
-    void write(TestResult result, Retelling retelling) throws IOException {
+    /** Explains the last run unless it is good, writes its files if a directory was given, and returns the exit code. */
+    int conclude(World world, TestResult result) throws IOException {
+        var outcome = new Outcome(result);
+        if (!result.isGood()) {
+            outcome.explain(out);
+        }
+        if (world instanceof ReplayableWorld replayable) {
+            replayable.notes().forEach(out::println);
+        }
         if (directory != null) {
-            var saved = SavedRun.of(world, planOf(result), result);
-            Path page = RunDirectory.write(saved, result, again(result), retelling, directory);
+            var traces = new ServerTraces(directory.resolve(LOGS));
+            Retelling retelling = world instanceof ReplayableWorld replayable ? replayable.retelling() : traces;
+            var saved = SavedRun.of(world.name(), world.plan(), result);
+            Path page = RunDirectory.write(saved, result, again(world), retelling, directory);
             err.println("report: " + page + ", with history.jsonl, schedule.txt and run.json beside it");
+            if (!result.isViolated()) {
+                traces.delete(); // they are large
+            }
         }
-    }
-
-    private static Plan planOf(TestResult result) {
-        return Plan.of(result.spec(), result.schedule());
+        if (!result.isGood()) {
+            sayHowToRepeat(world, result);
+        }
+        return outcome.exitCode();
     }
 
     /** After a search that found nothing to report, so that nobody takes an earlier violation for a new one. */
@@ -80,9 +83,9 @@ record RunReport(
         }
     }
 
-    void sayHowToRepeat(TestResult result) {
-        out.println("again: " + again(result));
-        if (directory != null && (isSimulated() || world.equals(SavedRun.NODES))) {
+    private void sayHowToRepeat(World world, TestResult result) {
+        out.println("again: " + again(world));
+        if (directory != null && world instanceof ReplayableWorld) {
             Path file = directory.resolve(RunDirectory.RUN_FILE);
             out.println("replay: " + SavedRun.replayLine(file));
             if (result.isViolated()) {
@@ -92,8 +95,9 @@ record RunReport(
     }
 
     /** The command line that repeats the run. */
-    private String again(TestResult result) {
-        TestSpec spec = result.spec();
-        return (schedule == null ? spec.commandLine(world) : spec.commandLine(world, schedule)) + processFlags;
+    private String again(World world) {
+        TestSpec spec = world.plan().spec();
+        return (schedule == null ? spec.commandLine(world.name()) : spec.commandLine(world.name(), schedule))
+                + processFlags;
     }
 }

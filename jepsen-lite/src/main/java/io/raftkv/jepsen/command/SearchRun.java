@@ -1,30 +1,36 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.node.NodeDraw;
+import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessTrial;
+import io.raftkv.jepsen.process.ProcessWorld;
 import io.raftkv.jepsen.process.RealRuns;
-import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Draw;
+import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.Search;
 import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 /**
- * {@code jepsen-lite run} without a description of the test: a {@link Search} with its progress on the terminal.
- *
- * @param report for the run that found a violation
+ * {@code jepsen-lite run} without a description of the test: one {@link Search} with its progress on the terminal. Each method
+ * returns the exit code.
  */
-record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
+final class SearchRun {
 
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
@@ -32,51 +38,53 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
     /** Some of the planted mistakes need about so many runs. */
     private static final int FEW_RUNS = 100;
 
-    /**
-     * Searches in the simulation on all processors, and returns the exit code.
-     *
-     * @param within no run begins after this time
-     */
-    int search(Draw draw, long firstSeed, Duration within) throws IOException, InterruptedException {
-        return search(listener -> Search.of(draw, Build.CORRECT, firstSeed, within, listener), within, report::write);
+    private final PrintWriter out;
+    private final PrintWriter err;
+    private final RunReport report;
+    private final long firstSeed;
+    private final Duration within;
+
+    /** The worlds of the runs with a violation, for the report. */
+    private final Map<TestSpec, World> violated = new ConcurrentHashMap<>();
+
+    /** No run begins after {@code within}. */
+    SearchRun(RunReport report, long firstSeed, Duration within) {
+        this.out = report.out();
+        this.err = report.err();
+        this.report = report;
+        this.firstSeed = firstSeed;
+        this.within = within;
+    }
+
+    /** Searches in the simulation on all processors. */
+    int searchSimulation(Draw draw) throws IOException, InterruptedException {
+        return search(seed -> simulate(draw.test(seed)), PROCESSORS);
     }
 
     /** The same with {@link RealRuns} in between. */
-    int searchBothWorlds(Draw draw, ProcessOptions options, long firstSeed, Duration within)
-            throws IOException, InterruptedException {
+    int searchBothWorlds(Draw draw, ProcessOptions options) throws IOException, InterruptedException {
         long begun = System.nanoTime();
         var real = new RealRuns(
                 ProcessDraw.besideSimulation(draw.workload()),
-                ProcessTrial.of(options),
+                trial(options),
                 firstSeed,
                 within,
                 () -> Duration.ofNanos(System.nanoTime() - begun),
                 err::println);
         LongFunction<TestResult> test = seed -> real.runIfDue().orElseGet(() -> {
-            TestSpec spec = draw.test(seed);
-            TestResult result = SimulatedWorld.run(spec, spec.schedule(), Build.CORRECT);
+            TestResult result = simulate(draw.test(seed));
             if (result.isViolated()) {
                 real.end();
             }
             return result;
         });
-        // Only simulated tests have drawn conditions.
-        Function<TestResult, RunReport> reportOf = violation ->
-                violation.spec().conditions() == Conditions.DRAWN ? report : report.in(RunCommand.PROCESSES);
-        return search(
-                listener -> new Search(test, firstSeed, within, listener),
-                PROCESSORS,
-                within,
-                violation -> reportOf.apply(violation).write(violation),
-                reportOf);
+        return search(test, PROCESSORS);
     }
 
-    /** Searches with real processes, one run after the other, and returns the exit code. */
-    int searchProcesses(ProcessDraw draw, ProcessOptions options, long firstSeed, Duration within)
-            throws IOException, InterruptedException {
-        var trial = ProcessTrial.of(options);
+    /** Searches with real processes, one run after the other. */
+    int searchProcesses(ProcessDraw draw, ProcessOptions options) throws IOException, InterruptedException {
         LongFunction<TestResult> test = seed -> {
-            TestResult result = trial.run(draw.test(seed));
+            TestResult result = trial(options).run(draw.test(seed));
             if (result.history().events().isEmpty()) {
                 throw new HarnessException(
                         result.findings().getFirst().verdict().explanation());
@@ -84,37 +92,45 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
             err.println(RealRuns.summary(result) + report.processFlags());
             return result;
         };
-        return search(
-                listener -> new Search(test, firstSeed, within, listener),
-                1,
-                within,
-                report::write,
-                violation -> report);
+        return search(test, 1);
     }
 
-    /** Writes the report of a violation. */
-    @FunctionalInterface
-    interface Writing {
-        void write(TestResult violation) throws IOException;
+    /** Searches with programs on all processors. */
+    int searchPrograms(NodeDraw draw) throws IOException, InterruptedException {
+        long end = System.nanoTime() + within.toNanos();
+        // A search needs one verdict, however slow the machine is.
+        var hasGoodRun = new AtomicBoolean();
+        BooleanSupplier isOver = () -> !violated.isEmpty() || (hasGoodRun.get() && System.nanoTime() - end > 0);
+        LongFunction<TestResult> test = seed -> {
+            TestResult result = run(NodeWorld.of(line -> {}).open(Plan.of(draw.test(seed)), isOver));
+            hasGoodRun.compareAndSet(false, result.isGood());
+            return result;
+        };
+        return search(test, PROCESSORS);
     }
 
-    /** Performs the search that {@code maker} creates with a listener, on all processors, and returns the exit code. */
-    int search(Function<Consumer<Search.Progress>, Search> maker, Duration within, Writing writing)
-            throws IOException, InterruptedException {
-        return search(maker, PROCESSORS, within, writing, violation -> report);
+    private TestResult simulate(TestSpec test) {
+        return run(SimulatedWorld.of(Plan.of(test), Build.CORRECT));
     }
 
-    private int search(
-            Function<Consumer<Search.Progress>, Search> maker,
-            int threads,
-            Duration within,
-            Writing writing,
-            Function<TestResult, RunReport> reportOf)
-            throws IOException, InterruptedException {
+    private ProcessTrial trial(ProcessOptions options) {
+        return new ProcessTrial(test -> run(ProcessWorld.of(Plan.of(test), options, line -> {}, true)));
+    }
+
+    private TestResult run(World world) {
+        TestResult result = report.run(world);
+        if (result.isViolated()) {
+            violated.put(result.spec(), world);
+        }
+        return result;
+    }
+
+    /** Searches with the tests of successive seeds. */
+    int search(LongFunction<TestResult> test, int threads) throws IOException, InterruptedException {
         var nextLine = new Object() {
             private Duration at = BETWEEN_LINES;
         };
-        var search = maker.apply(progress -> {
+        var search = new Search(test, firstSeed, within, progress -> {
             if (progress.elapsed().compareTo(nextLine.at) >= 0
                     && progress.elapsed().compareTo(within) < 0) {
                 nextLine.at = progress.elapsed().plus(BETWEEN_LINES);
@@ -138,12 +154,8 @@ record SearchRun(PrintWriter out, PrintWriter err, RunReport report) {
             return all.good() > 0 ? JepsenLite.GOOD : JepsenLite.UNKNOWN;
         }
         TestResult violation = found.get();
-        var outcome = new Outcome(violation);
-        outcome.printSummary(out, seconds);
-        outcome.explain(out);
-        writing.write(violation);
-        reportOf.apply(violation).sayHowToRepeat(violation);
-        return outcome.exitCode();
+        new Outcome(violation).printSummary(out, seconds);
+        return report.conclude(Objects.requireNonNull(violated.get(violation.spec())), violation);
     }
 
     private void explainUnknown(TestResult result) {

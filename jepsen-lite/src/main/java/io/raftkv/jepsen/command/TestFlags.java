@@ -21,6 +21,9 @@ import picocli.CommandLine.Spec;
 /** The flags of {@code run} that describe a test. The methods throw a {@link ParameterException} if they make no sense. */
 final class TestFlags {
 
+    /** Most programs run in real time, so their tests are shorter than others. */
+    private static final Duration TIME_OF_PROGRAMS = Duration.ofSeconds(20);
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
@@ -130,7 +133,7 @@ final class TestFlags {
                     rate,
                     isGiven("--time-limit")
                             ? Duration.ofSeconds(timeLimit)
-                            : isUsual || isGiven("--time") ? time : ProgramTest.USUAL_TIME,
+                            : isUsual || isGiven("--time") ? time : TIME_OF_PROGRAMS,
                     seed,
                     Conditions.parse(conditions),
                     program);

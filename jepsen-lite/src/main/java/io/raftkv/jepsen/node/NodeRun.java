@@ -5,14 +5,15 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.report.MessageRow;
-import io.raftkv.jepsen.run.Examination;
+import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Recorder;
+import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestResult.Finding;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +27,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** One run: the nodes start, clients work while faults happen, everything is healed, and the nodes are asked a last time. */
-final class NodeRun implements Node.Surroundings {
+final class NodeRun implements ReplayableWorld, Node.Surroundings {
 
     private static final long SECOND = 1_000_000_000;
 
@@ -66,6 +67,8 @@ final class NodeRun implements Node.Surroundings {
     private final Clients clients;
     private final NodeFiles files;
 
+    private Map<String, String> logs = Map.of();
+    private List<Finding> found = List.of();
     private Timing timing = Timing.VIRTUAL;
     private long reportedAt = System.nanoTime();
 
@@ -88,33 +91,34 @@ final class NodeRun implements Node.Surroundings {
         network.add(row);
     }
 
-    NodeResult run() {
-        var findings = new ArrayList<TestResult.Finding>();
-        Map<String, String> logs;
-        try (files) {
-            try {
-                work();
-                var recovery = recover();
-                nodes.forEach(Node::listen);
-                findings.addAll(judge(recovery));
-            } catch (TooSlow slow) {
-                findings.add(new TestResult.Finding("test", new Verdict.Unknown(String.valueOf(slow.getMessage()))));
-                if (!workload.converges() && checked() instanceof Verdict.Invalid soFar) {
-                    findings.add(new TestResult.Finding(workload.checker().name(), soFar));
-                }
-            } catch (Breach breach) {
-                findings.add(new TestResult.Finding("protocol", verdict(breach)));
-            }
-            logs = files.logs();
-        }
-        var result = new TestResult(plan.spec(), plan.schedule(), recorder.history(), findings);
-        var names = LongStream.rangeClosed(1, nodes.size() + 2L)
-                .mapToObj(network::nameOf)
-                .toList();
-        return new NodeResult(result, timing, clients.strays(), network.rows(), names, logs);
+    @Override
+    public String name() {
+        return SavedRun.NODES;
     }
 
-    private void work() {
+    @Override
+    public Plan plan() {
+        return plan;
+    }
+
+    @Override
+    public boolean attempt(Runnable steps, List<Finding> findings) {
+        try {
+            steps.run();
+            return true;
+        } catch (TooSlow slow) {
+            findings.add(new Finding("test", new Verdict.Unknown(String.valueOf(slow.getMessage()))));
+            if (!workload.converges() && checked() instanceof Verdict.Invalid soFar) {
+                findings.add(new Finding(workload.checker().name(), soFar));
+            }
+        } catch (Breach breach) {
+            findings.add(new Finding("protocol", verdict(breach)));
+        }
+        return false;
+    }
+
+    @Override
+    public void runClientsAndFaults() {
         faults.restart(nodes);
         for (Step step : plan.schedule().steps()) {
             agenda.at(step.at().toNanos(), () -> {
@@ -152,10 +156,21 @@ final class NodeRun implements Node.Surroundings {
                 () -> nodes.forEach(Node::listen));
     }
 
-    /** Heals all faults, and repeats the final requests until their answers settle the matter or the time is up. */
-    private Verdict recover() {
+    @Override
+    public void heal() {
         recorder.healed();
         faults.healAll();
+    }
+
+    @Override
+    public void checkRecovery(List<Finding> findings) {
+        Verdict recovery = recover();
+        nodes.forEach(Node::listen);
+        findings.add(new Finding("recovery", recovery));
+    }
+
+    /** Repeats the final requests until their answers settle the matter or the time is up. */
+    private Verdict recover() {
         runUntil(clients::areIdle);
         long begun = agenda.now();
         Duration allowed = (workload.converges() ? TO_CONVERGE : TO_RECOVER)
@@ -192,29 +207,68 @@ final class NodeRun implements Node.Surroundings {
         }
     }
 
-    private List<TestResult.Finding> judge(Verdict recovery) {
-        History history = recorder.history();
-        var findings = new ArrayList<TestResult.Finding>();
-        findings.add(new TestResult.Finding(
-                "test",
-                Examination.both(
-                        Examination.happened(history, plan.schedule(), faults::hasStruck),
-                        Examination.asPlanned(plan, clients.neverBegun()))));
+    @Override
+    public History history() {
+        return recorder.history();
+    }
+
+    @Override
+    public boolean hasStruck(String nemesis) {
+        return faults.hasStruck(nemesis);
+    }
+
+    @Override
+    public long idleClients() {
+        return clients.neverBegun();
+    }
+
+    @Override
+    public void judge(Verdict tested, List<Finding> findings) {
+        History history = history();
         long operations =
                 Math.max(1, Operations.begunIn(history, plan.spec().clients()).size());
-        findings.add(new TestResult.Finding(
+        findings.addFirst(new Finding(
                 "protocol",
                 new Verdict.Valid(String.format(
                         Locale.ROOT,
                         "the nodes sent each other %d messages, %.1f for each operation",
                         network.betweenNodes(),
                         (double) network.betweenNodes() / operations))));
-        findings.add(new TestResult.Finding("recovery", recovery));
+        findings.addFirst(new Finding("test", tested));
         if (program.availability() > 0) {
-            findings.add(new TestResult.Finding("availability", availability(history)));
+            findings.add(new Finding("availability", availability(history)));
         }
-        findings.add(new TestResult.Finding(workload.checker().name(), checked()));
-        return findings;
+        findings.add(new Finding(workload.checker().name(), checked()));
+    }
+
+    @Override
+    public void tearDown(List<Finding> findings) {
+        try (files) {
+            found = findings;
+            logs = files.logs();
+        }
+    }
+
+    @Override
+    public NodeResult retelling() {
+        var result = new TestResult(plan.spec(), plan.schedule(), history(), found);
+        var names = LongStream.rangeClosed(1, nodes.size() + 2L)
+                .mapToObj(network::nameOf)
+                .toList();
+        return new NodeResult(result, timing, clients.strays(), network.rows(), names, logs);
+    }
+
+    @Override
+    public String whyHistoriesDiffer() {
+        return timing.toString();
+    }
+
+    @Override
+    public List<String> notes() {
+        return Stream.concat(
+                        clients.strays().stream().map(note -> "note: " + note),
+                        history().events().isEmpty() ? Stream.empty() : Stream.of("timing: " + timing))
+                .toList();
     }
 
     private Verdict availability(History history) {

@@ -3,8 +3,10 @@ package io.raftkv.jepsen.node;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Step;
+import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +78,14 @@ public record NodeWorld(Duration patience, boolean hurries, Consumer<String> pro
      * @param isSearchOver once it is, a run is given up as soon as it has taken longer than planned
      */
     public NodeResult run(Plan plan, BooleanSupplier isSearchOver) {
-        return new NodeRun(plan, programOf(plan.spec()), this, isSearchOver).run();
+        var run = new NodeRun(plan, programOf(plan.spec()), this, isSearchOver);
+        var unused = Runner.run(run); // the retelling includes it
+        return run.retelling();
+    }
+
+    /** The world for one such run, which holds a directory until it has been run. */
+    public ReplayableWorld open(Plan plan, BooleanSupplier isSearchOver) {
+        return new NodeRun(plan, programOf(plan.spec()), this, isSearchOver);
     }
 
     private static NodeProgram programOf(TestSpec spec) {

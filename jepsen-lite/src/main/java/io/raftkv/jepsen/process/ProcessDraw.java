@@ -70,7 +70,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
                                 .toList(),
                 nemesis != null
                         ? List.of(nemesis)
-                        : ProcessWorld.possibleFaults(options).stream()
+                        : ProcessRun.possibleFaults(options).stream()
                                 .filter(name -> !name.equals(MOUNTING))
                                 .toList());
     }
@@ -87,7 +87,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     private static List<String> workloadsOf(Program program) {
         return Workloads.all().stream()
                 .map(Workloads.Entry::name)
-                .filter(name -> ProcessWorld.objection(name, program).isEmpty())
+                .filter(name -> ProcessRun.objection(name, program).isEmpty())
                 .sorted(Comparator.comparing(LIKE_STORE::contains))
                 .toList();
     }

@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.process;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
@@ -20,7 +22,7 @@ public record ProcessTrial(Function<TestSpec, TestResult> world) {
 
     /** Runs tests with these servers, and keeps their output only after a violation. */
     public static ProcessTrial of(ProcessOptions options) {
-        return new ProcessTrial(test -> ProcessWorld.run(test, test.schedule(), options, line -> {}, true));
+        return new ProcessTrial(test -> Runner.run(ProcessWorld.of(Plan.of(test), options, line -> {}, true)));
     }
 
     /**

@@ -1,6 +1,6 @@
 /**
  * Tests with real processes: servers with real sockets, files and clocks, and the faults that are possible with them.
- * Start with {@link io.raftkv.jepsen.process.ProcessWorld}. It creates a {@link io.raftkv.jepsen.process.TempDirectory},
+ * Start with {@link io.raftkv.jepsen.process.ProcessWorld}. Each run creates a {@link io.raftkv.jepsen.process.TempDirectory},
  * which cleans up at the end, a {@link io.raftkv.jepsen.process.Network} between the servers, and the servers
  * themselves, which run a {@link io.raftkv.jepsen.process.Program}. {@link io.raftkv.jepsen.process.ClientThread}s
  * then perform the workload while {@link io.raftkv.jepsen.process.ProcessNemesis} carries out the schedule. A search

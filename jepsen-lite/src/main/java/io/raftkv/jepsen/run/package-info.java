@@ -1,5 +1,6 @@
 /**
- * A test as a whole: its description ({@link io.raftkv.jepsen.run.TestSpec}), which both the simulation and real
- * processes can run, and its result ({@link io.raftkv.jepsen.run.TestResult}).
+ * A test as a whole: its description ({@link io.raftkv.jepsen.run.TestSpec}), its course ({@link
+ * io.raftkv.jepsen.run.Runner}) in any {@link io.raftkv.jepsen.run.World}, and its result ({@link
+ * io.raftkv.jepsen.run.TestResult}).
  */
 package io.raftkv.jepsen.run;

@@ -268,7 +268,7 @@ public final class SimulatedRun<A extends Invocation> {
         };
     }
 
-    private boolean hasStruck(String nemesis) {
+    boolean hasStruck(String nemesis) {
         return strikes.getOrDefault(nemesis, List.of()).stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
@@ -321,9 +321,17 @@ public final class SimulatedRun<A extends Invocation> {
      * @throws AssertionError if a guarantee of Raft is broken
      */
     public Verdict recover() {
+        endClientsAndFaults();
+        return checkRecovery();
+    }
+
+    void endClientsAndFaults() {
         clientsEnd = Math.min(clientsEnd, simulation.now());
         isRecovering = true;
         heal();
+    }
+
+    Verdict checkRecovery() {
         Verdict refusal = recovery.serviceWithoutOne();
         if (refusal != null) {
             return refusal;

@@ -1,10 +1,14 @@
 package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Runner;
+import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
@@ -30,19 +34,7 @@ import java.util.function.Function;
  */
 public final class SimulatedWorld {
 
-    private final Plan plan;
-    private final TestSpec spec;
-    private final SimulatedRun<Attempt> run;
-
-    private SimulatedWorld(Plan plan, Build build, Trace trace) {
-        this.plan = plan;
-        this.spec = plan.spec();
-        var surroundings = Surroundings.of(plan);
-        this.run = SimulatedRun.ofKeyValueServers(
-                spec.seed(), spec.nodes(), configured(build, surroundings), Workloads.create(spec.workload()), trace);
-        run.watchAnswers();
-        run.setSurroundings(surroundings);
-    }
+    private SimulatedWorld() {}
 
     private static Build configured(Build build, Surroundings surroundings) {
         return new Build() {
@@ -85,46 +77,69 @@ public final class SimulatedWorld {
 
     /** Runs a plan exactly, with a build of the servers. */
     public static TestResult run(Plan plan, Build build) {
-        return new SimulatedWorld(plan, build, SimulatedRun.usualTrace()).run();
+        return Runner.run(of(plan, build));
+    }
+
+    /** The world for one run of a plan. */
+    public static ReplayableWorld of(Plan plan, Build build) {
+        return new OneRun(plan, build, SimulatedRun.usualTrace());
     }
 
     /** Returns what the servers did during a plan, by running it again. */
     public static Retelling retelling(Plan plan, Build build) {
         return new RepeatedRun(
                 trace -> {
-                    var unused = new SimulatedWorld(plan, build, trace).run();
+                    var unused = Runner.run(new OneRun(plan, build, trace));
                 },
                 (explanation, time) ->
-                        new SimulatedWorld(plan, build, SimulatedRun.usualTrace()).versionsAt(time, explanation));
+                        new OneRun(plan, build, SimulatedRun.usualTrace()).versionsAt(time, explanation));
     }
 
-    private KeyVersions versionsAt(long time, String explanation) {
-        var seen = new ArrayList<KeyVersions>();
-        run.at(time, () -> seen.add(run.versionsOfKeyIn(explanation)));
-        var unused = run();
-        return seen.isEmpty() ? run.versionsOfKeyIn(explanation) : seen.getFirst();
-    }
+    private record OneRun(Plan plan, Build build, SimulatedRun<Attempt> run) implements ReplayableWorld {
 
-    /** The verdict on the recovery after some drills, which only a cluster that has recovered gets. */
-    private Verdict drilled(Verdict recovery, Function<Drills, Optional<Verdict>> drills) {
-        return recovery instanceof Verdict.Valid ? run.drills().flatMap(drills).orElse(recovery) : recovery;
-    }
+        OneRun(Plan plan, Build build, Trace trace) {
+            this(
+                    plan,
+                    build,
+                    SimulatedRun.ofKeyValueServers(
+                            plan.spec().seed(),
+                            plan.spec().nodes(),
+                            configured(build, Surroundings.of(plan)),
+                            Workloads.create(plan.spec().workload()),
+                            trace));
+            run.watchAnswers();
+            run.setSurroundings(Surroundings.of(plan));
+        }
 
-    private Verdict tested() {
-        Verdict tested = Examination.both(run.tested(), Examination.asPlanned(plan, run.idleClients()));
-        return spec.workload().equals(KeyspacesWorkload.NAME)
-                ? Examination.both(tested, KeyspacesWorkload.served(run.history(), spec.time()))
-                : tested;
-    }
+        @Override
+        public String name() {
+            return SavedRun.SIMULATION;
+        }
 
-    private TestResult run() {
-        List<Finding> findings = SimulatedRun.findings(found -> {
+        @Override
+        public boolean attempt(Runnable steps, List<Finding> findings) {
+            findings.addAll(SimulatedRun.findings(none -> steps.run()));
+            return true;
+        }
+
+        @Override
+        public void runClientsAndFaults() {
+            TestSpec spec = plan.spec();
             run.schedule(plan.schedule());
             run.startClients(spec.clients(), spec.rate(), plan.operations());
             run.endClientsAt(spec.time());
             run.pass(spec.time());
-            Verdict recovery = run.recover();
-            if (!spec.workload().equals(KeyspacesWorkload.NAME)) { // it knows only the first keyspace's majority
+        }
+
+        @Override
+        public void heal() {
+            run.endClientsAndFaults();
+        }
+
+        @Override
+        public void checkRecovery(List<Finding> found) {
+            Verdict recovery = run.checkRecovery();
+            if (!hasKeyspaces()) { // it knows only the first keyspace's majority
                 found.add(new Finding("answers", run.answered()));
             }
             recovery = drilled(recovery, Drills::run);
@@ -135,10 +150,59 @@ public final class SimulatedWorld {
             if (state instanceof Verdict.Valid) {
                 found.set(place, new Finding("recovery", drilled(recovery, Drills::runLast)));
             }
-        });
-        findings.add(new Finding("test", tested()));
-        run.tally().ifPresent(tally -> findings.add(tally.finding()));
-        findings.add(run.checked());
-        return new TestResult(spec, plan.schedule(), run.history(), findings);
+        }
+
+        @Override
+        public History history() {
+            return run.history();
+        }
+
+        @Override
+        public boolean hasStruck(String nemesis) {
+            return run.hasStruck(nemesis);
+        }
+
+        @Override
+        public long idleClients() {
+            return run.idleClients();
+        }
+
+        @Override
+        public void judge(Verdict tested, List<Finding> findings) {
+            Verdict served = hasKeyspaces()
+                    ? KeyspacesWorkload.served(history(), plan.spec().time())
+                    : tested;
+            findings.add(new Finding("test", Examination.both(tested, served)));
+            run.tally().ifPresent(tally -> findings.add(tally.finding()));
+            findings.add(run.checked());
+        }
+
+        @Override
+        public Retelling retelling() {
+            return SimulatedWorld.retelling(plan, build);
+        }
+
+        @Override
+        public String whyHistoriesDiffer() {
+            return "the code or the file has changed";
+        }
+
+        private boolean hasKeyspaces() {
+            return plan.spec().workload().equals(KeyspacesWorkload.NAME);
+        }
+
+        private KeyVersions versionsAt(long time, String explanation) {
+            var seen = new ArrayList<KeyVersions>();
+            run.at(time, () -> seen.add(run.versionsOfKeyIn(explanation)));
+            var unused = Runner.run(this);
+            return seen.isEmpty() ? run.versionsOfKeyIn(explanation) : seen.getFirst();
+        }
+
+        /** The verdict on the recovery after some drills, which only a cluster that has recovered gets. */
+        private Verdict drilled(Verdict recovery, Function<Drills, Optional<Verdict>> drills) {
+            return recovery instanceof Verdict.Valid
+                    ? run.drills().flatMap(drills).orElse(recovery)
+                    : recovery;
+        }
     }
 }

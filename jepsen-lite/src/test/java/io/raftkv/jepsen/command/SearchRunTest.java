@@ -7,7 +7,6 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
-import io.raftkv.jepsen.sim.Search;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -34,18 +33,17 @@ class SearchRunTest {
     private static String searchBriefly(Verdict first, int expectedExitCode) throws Exception {
         var text = new StringWriter();
         var out = new PrintWriter(text);
-        var run = new SearchRun(out, out, new RunReport(out, out, "sim", null, "", null));
         var hasRun = new AtomicBoolean();
         LongFunction<TestResult> test = seed -> {
             Verdict verdict = hasRun.getAndSet(true) ? new Verdict.Unknown("the run was given up") : first;
             var findings = List.of(new TestResult.Finding("test", verdict));
             return new TestResult(TestSpec.of("register", "kill", 7), Schedule.NONE, new History(List.of()), findings);
         };
-        var within = Duration.ofMillis(20);
+        var run = new SearchRun(new RunReport(out, out, null, "", null, false), 1, Duration.ofMillis(20));
 
         // On a busy machine, the time can be up before the first run begins.
         while (!hasRun.get()) {
-            int exitCode = run.search(listener -> new Search(test, 1, within, listener), within, violation -> {});
+            int exitCode = run.search(test, 2);
             assertThat(exitCode).isEqualTo(hasRun.get() ? expectedExitCode : JepsenLite.UNKNOWN);
         }
         return text.toString();
