@@ -1,11 +1,12 @@
 package io.raftkv.jepsen.shrink;
 
+import io.raftkv.raft.world.DeltaDebugging;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Removes as many items of a list as possible, in pieces that become smaller (ddmin, Zeller 1999), and finally in
+ * Delta debugging: removes as many items of a list as possible, in pieces that become smaller (ddmin, Zeller 1999), and finally in
  * pairs, because the start and the end of a fault can often be removed only together.
  */
 public final class Fewer {
@@ -22,13 +23,7 @@ public final class Fewer {
      * @param suffices whether a part has the same effect as the whole list
      */
     public static <T> List<T> of(List<T> all, Predicate<List<T>> suffices) {
-        List<T> kept = all;
-        int piece = (all.size() + 1) / 2;
-        while (piece >= 1) {
-            List<T> fewer = leaveOut(kept, piece, suffices);
-            piece = fewer.size() == kept.size() ? piece / 2 : Math.min(piece, (fewer.size() + 1) / 2);
-            kept = fewer;
-        }
+        List<T> kept = DeltaDebugging.minimize(all, suffices);
         return kept.size() <= MAX_PAIRED ? leaveOutPairs(kept, suffices) : kept;
     }
 
@@ -44,22 +39,5 @@ public final class Fewer {
             }
         }
         return all;
-    }
-
-    /** Goes through the list once and removes each run of {@code piece} items that is not needed. */
-    private static <T> List<T> leaveOut(List<T> all, int piece, Predicate<List<T>> suffices) {
-        List<T> kept = all;
-        int from = 0;
-        while (from < kept.size()) {
-            int to = Math.min(from + piece, kept.size());
-            List<T> fewer = new ArrayList<>(kept);
-            fewer.subList(from, to).clear();
-            if (suffices.test(fewer)) {
-                kept = fewer;
-            } else {
-                from = to;
-            }
-        }
-        return kept;
     }
 }

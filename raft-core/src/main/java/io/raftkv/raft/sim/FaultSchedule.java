@@ -1,7 +1,7 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.raft.world.DeltaDebugging;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -59,35 +59,7 @@ public record FaultSchedule(List<Timed> faults) {
      * @param stillFails whether a run with this schedule fails; it does with the complete schedule
      */
     public FaultSchedule shrink(Predicate<FaultSchedule> stillFails) {
-        FaultSchedule kept = this;
-        int piece = Math.max(1, faults.size() / 2);
-        while (piece >= 1) {
-            FaultSchedule fewer = kept.leaveOut(piece, stillFails);
-            piece = fewer.equals(kept) ? piece / 2 : Math.min(piece, Math.max(1, fewer.faults.size() / 2));
-            kept = fewer;
-        }
-        return kept;
-    }
-
-    /**
-     * Goes through the schedule once and removes each group of {@code piece} consecutive faults without which the run
-     * still fails.
-     */
-    private FaultSchedule leaveOut(int piece, Predicate<FaultSchedule> stillFails) {
-        FaultSchedule kept = this;
-        int from = 0;
-        while (from < kept.faults.size()) {
-            int to = Math.min(from + piece, kept.faults.size());
-            List<Timed> fewer = new ArrayList<>(kept.faults);
-            fewer.subList(from, to).clear();
-            var shorter = new FaultSchedule(fewer);
-            if (stillFails.test(shorter)) {
-                kept = shorter;
-            } else {
-                from = to;
-            }
-        }
-        return kept;
+        return new FaultSchedule(DeltaDebugging.minimize(faults, fewer -> stillFails.test(new FaultSchedule(fewer))));
     }
 
     @Override
