@@ -54,18 +54,18 @@ public final class AppendChecker implements Checker {
 
     @Override
     public Verdict check(History history) throws UnsuitableEventException {
-        var transactions = new ArrayList<Transaction>();
+        var transactions = new ArrayList<ObservedTransaction>();
         for (Operation operation : history.operations()) {
-            transactions.add(Transaction.of(operation, isOfRegisters));
+            transactions.add(ObservedTransaction.of(operation, isOfRegisters));
         }
-        if (transactions.stream().noneMatch(Transaction::isAcknowledged)) {
+        if (transactions.stream().noneMatch(ObservedTransaction::isAcknowledged)) {
             return new Verdict.Unknown(
                     "none of " + transactions.size() + " transactions is known to have taken effect");
         }
         boolean isStrict = model == ConsistencyModel.STRICT_SERIALIZABLE;
         Versions versions =
                 isOfRegisters ? new WrittenRegisters(transactions, isStrict) : new AppendedLists(transactions);
-        if (transactions.stream().noneMatch(Transaction::hasRead)) {
+        if (transactions.stream().noneMatch(ObservedTransaction::hasRead)) {
             return new Verdict.Unknown("no read was answered, so the order of the appends is unknown");
         }
         var anomalies = new ArrayList<Anomaly>(versions.anomalies());
@@ -100,7 +100,7 @@ public final class AppendChecker implements Checker {
         return String.join("\n", shown) + (others == 0 ? "" : "\nand " + others + " more of these kinds");
     }
 
-    private static Anomaly explained(String name, List<Dependency> cycle, List<Transaction> transactions) {
+    private static Anomaly explained(String name, List<Dependency> cycle, List<ObservedTransaction> transactions) {
         var text = new StringBuilder(name)
                 .append(": a cycle of ")
                 .append(cycle.size())

@@ -1,8 +1,8 @@
 package io.raftkv.jepsen.checker;
 
 import io.raftkv.jepsen.checker.Dependency.Kind;
-import io.raftkv.jepsen.checker.Transaction.Append;
-import io.raftkv.jepsen.checker.Transaction.Read;
+import io.raftkv.jepsen.checker.ObservedTransaction.Append;
+import io.raftkv.jepsen.checker.ObservedTransaction.Read;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class AppendedLists implements Versions {
      */
     private record Seen(int reader, int version) {}
 
-    private final List<Transaction> transactions;
+    private final List<ObservedTransaction> transactions;
     private final Map<String, Map<Object, Integer>> writers = new TreeMap<>();
     private final Map<String, List<?>> longest = new HashMap<>();
     private final Map<String, Set<Seen>> seen = new HashMap<>();
@@ -44,10 +44,10 @@ final class AppendedLists implements Versions {
      */
     private final BitSet committed = new BitSet();
 
-    AppendedLists(List<Transaction> transactions) throws UnsuitableEventException {
+    AppendedLists(List<ObservedTransaction> transactions) throws UnsuitableEventException {
         this.transactions = transactions;
         for (int i = 0; i < transactions.size(); i++) {
-            for (Transaction.Step step : transactions.get(i).steps()) {
+            for (ObservedTransaction.Step step : transactions.get(i).steps()) {
                 if (step instanceof Append append) {
                     Integer other = writers.computeIfAbsent(append.key(), absent -> new HashMap<>())
                             .putIfAbsent(append.value(), i);
@@ -154,7 +154,7 @@ final class AppendedLists implements Versions {
     private void read(int number) {
         Map<String, List<Object>> own = new HashMap<>();
         Map<String, List<?>> before = new HashMap<>();
-        for (Transaction.Step step : transactions.get(number).steps()) {
+        for (ObservedTransaction.Step step : transactions.get(number).steps()) {
             switch (step) {
                 case Append append ->
                     own.computeIfAbsent(append.key(), absent -> new ArrayList<>())

@@ -104,7 +104,7 @@ final class GrowingSet {
         return true;
     }
 
-    /** The same verdict as that of a {@link Search}. */
+    /** The same verdict as that of a {@link LinearizationSearch}. */
     Linearizability judge() {
         Violation violation = violation();
         if (violation == null) {

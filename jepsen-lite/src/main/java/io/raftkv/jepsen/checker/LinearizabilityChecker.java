@@ -123,7 +123,7 @@ public record LinearizabilityChecker(Model<?> model, Limits limits) implements C
         partitions.sort(Comparator.comparingInt(partition -> partition.completed.size()));
         var searches = new ArrayList<Callable<Linearizability>>();
         for (Partition<S> partition : partitions) {
-            searches.add(() -> Search.judge(partition, budget));
+            searches.add(() -> LinearizationSearch.judge(partition, budget));
         }
         verdicts.addAll(run(searches, budget));
         return worst(verdicts);

@@ -17,11 +17,11 @@ final class RealTimeOrder {
 
     private RealTimeOrder() {}
 
-    static void addTo(DependencyGraph graph, History history, List<Transaction> transactions) {
+    static void addTo(DependencyGraph graph, History history, List<ObservedTransaction> transactions) {
         Map<Long, Integer> begin = new HashMap<>();
         Map<Long, Integer> end = new HashMap<>();
         for (int i = 0; i < transactions.size(); i++) {
-            Transaction transaction = transactions.get(i);
+            ObservedTransaction transaction = transactions.get(i);
             if (!transaction.isFailed()) {
                 begin.put(transaction.operation().invokedAt(), i);
             }

@@ -91,7 +91,7 @@ final class Reconstruction {
                 : new Verdict.Unknown(gaveUp);
     }
 
-    /** The same verdict as that of a {@link Search}. */
+    /** The same verdict as that of a {@link LinearizationSearch}. */
     Linearizability judge() {
         Contradiction found = contradiction();
         if (found != null) {

@@ -23,7 +23,7 @@ final class WrittenRegisters implements Versions {
     /** A key with a value; null if it is unset. */
     private record Version(String key, @Nullable Object value) {}
 
-    private final List<Transaction> transactions;
+    private final List<ObservedTransaction> transactions;
     private final boolean usesRealTime;
     private final Map<Version, Integer> writers = new HashMap<>();
 
@@ -39,12 +39,12 @@ final class WrittenRegisters implements Versions {
     private final Set<Anomaly> anomalies = new LinkedHashSet<>();
     private final BitSet committed = new BitSet();
 
-    WrittenRegisters(List<Transaction> transactions, boolean usesRealTime) throws UnsuitableEventException {
+    WrittenRegisters(List<ObservedTransaction> transactions, boolean usesRealTime) throws UnsuitableEventException {
         this.transactions = transactions;
         this.usesRealTime = usesRealTime;
         for (int i = 0; i < transactions.size(); i++) {
-            for (Transaction.Step step : transactions.get(i).steps()) {
-                if (step instanceof Transaction.Append(var key, var value)) {
+            for (ObservedTransaction.Step step : transactions.get(i).steps()) {
+                if (step instanceof ObservedTransaction.Append(var key, var value)) {
                     if (writers.putIfAbsent(new Version(key, value), i) != null) {
                         throw new UnsuitableEventException(
                                 transactions.get(i).operation().invokedAt(),
@@ -68,16 +68,16 @@ final class WrittenRegisters implements Versions {
         var known = new HashMap<String, Version>();
         var lastRead = new HashMap<String, Version>();
         var written = new HashSet<String>();
-        for (Transaction.Step step : transactions.get(number).steps()) {
+        for (ObservedTransaction.Step step : transactions.get(number).steps()) {
             String key = step.key();
             switch (step) {
-                case Transaction.Append write -> {
+                case ObservedTransaction.Append write -> {
                     known.put(key, new Version(key, write.value()));
                     if (written.add(key) && lastRead.containsKey(key)) {
                         overwrite(number, lastRead.get(key));
                     }
                 }
-                case Transaction.Read read -> {
+                case ObservedTransaction.Read read -> {
                     var version = new Version(
                             key, read.values().isEmpty() ? null : read.values().getFirst());
                     Version before = known.put(key, version);

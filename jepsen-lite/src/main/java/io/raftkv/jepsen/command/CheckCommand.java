@@ -162,15 +162,15 @@ final class CheckCommand implements Callable<Integer> {
                     ? new Linearizability.Unknown("the history has no operations")
                     : judge(file, checker);
             long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
-            out.println(name + "\t" + Words.verdict(verdict) + "\t" + operations.size() + "\t" + millis);
+            out.println(name + "\t" + VerdictWords.verdict(verdict) + "\t" + operations.size() + "\t" + millis);
             if (explain && !(verdict instanceof Linearizability.Linearizable)) {
-                err.println(name + ": " + Words.explanation(verdict));
+                err.println(name + ": " + VerdictWords.explanation(verdict));
             }
             if (operations.stream().noneMatch(operation -> operation.outcome() == EventType.OK)) {
                 err.println(name + ": no operation in this history succeeded, so it proves nothing about the store");
                 return JepsenLite.UNKNOWN;
             }
-            return Words.exitCode(verdict);
+            return VerdictWords.exitCode(verdict);
         } catch (IOException | InvalidPathException e) {
             err.println("jepsen-lite check: " + reason(name, e));
             return JepsenLite.UNKNOWN;

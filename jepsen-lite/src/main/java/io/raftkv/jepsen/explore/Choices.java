@@ -12,7 +12,7 @@ import java.util.function.ObjLongConsumer;
 /** What clients, operators, disks and a leader's timer can do to a server within the {@link Bounds}. */
 final class Choices {
 
-    /** Each of these counts one event in {@link ClusterState#used}, which has four bits for each kind. */
+    /** Each of these counts one event in {@link GlobalState#used}, which has four bits for each kind. */
     private static final long COMMAND = 1;
 
     private static final long CRASH = 1 << 4;
@@ -30,63 +30,63 @@ final class Choices {
     private final List<Long> ids;
     private final Map<Configuration, List<MembershipChange>> changes = new HashMap<>();
 
-    Choices(Bounds bounds, Renamings renamings) {
+    Choices(Bounds bounds, Symmetry symmetry) {
         this.bounds = bounds;
-        this.ids = renamings.ids();
+        this.ids = symmetry.ids();
     }
 
-    private static int count(ClusterState state, long kind) {
+    private static int count(GlobalState state, long kind) {
         return (int) (state.used() / kind) & Bounds.MAX;
     }
 
-    boolean allowsTick(ClusterState state) {
+    boolean allowsTick(GlobalState state) {
         return count(state, TICK) < bounds.leaseTicks();
     }
 
-    /** Offers each event that can happen to a server, with what it adds to {@link ClusterState#used}. */
-    void offer(ClusterState state, ServerState server, ObjLongConsumer<Event> taker) {
+    /** Offers each event that can happen to a server, with what it adds to {@link GlobalState#used}. */
+    void offer(GlobalState state, LocalState server, ObjLongConsumer<ServerEvent> taker) {
         if (server.isLeader()) {
             offerToLeader(state, server, taker);
         }
         if (count(state, COMMAND) < bounds.commands()) {
             int inOpening = bounds.snapshots() > 0 ? 1 : 0;
-            taker.accept(new Event.Propose(inOpening + count(state, COMMAND) + 1), COMMAND);
+            taker.accept(new ServerEvent.Propose(inOpening + count(state, COMMAND) + 1), COMMAND);
         }
         int reads = state.history().guarantees().reads();
         if (reads < bounds.reads()) {
-            taker.accept(new Event.Read(reads + 1), 0);
+            taker.accept(new ServerEvent.Read(reads + 1), 0);
         }
         if (count(state, CRASH) < bounds.crashes()) {
-            taker.accept(new Event.Crash(), CRASH);
+            taker.accept(new ServerEvent.Crash(), CRASH);
         }
         if (server.isSlow()) {
-            taker.accept(new Event.Force(), 0);
+            taker.accept(new ServerEvent.Force(), 0);
         } else if (count(state, SLOW_DISK) < bounds.slowDisks()) {
-            taker.accept(new Event.SlowDisk(), SLOW_DISK);
+            taker.accept(new ServerEvent.SlowDisk(), SLOW_DISK);
         }
         if (count(state, SNAPSHOT) < bounds.snapshots()) {
-            taker.accept(new Event.Compact(), SNAPSHOT);
+            taker.accept(new ServerEvent.Compact(), SNAPSHOT);
         }
     }
 
-    private void offerToLeader(ClusterState state, ServerState leader, ObjLongConsumer<Event> taker) {
+    private void offerToLeader(GlobalState state, LocalState leader, ObjLongConsumer<ServerEvent> taker) {
         if (!bounds.hasLeases()) {
-            taker.accept(new Event.Silence(), 0);
+            taker.accept(new ServerEvent.Silence(), 0);
         }
         if (count(state, HEARTBEAT) < bounds.heartbeats()) {
-            taker.accept(new Event.Timeout(), HEARTBEAT);
+            taker.accept(new ServerEvent.Timeout(), HEARTBEAT);
         }
         for (var request : leader.snapshotsUnderWay()) {
-            taker.accept(new Event.SnapshotEnds(request), 0);
+            taker.accept(new ServerEvent.SnapshotEnds(request), 0);
         }
         Configuration members = leader.seen().members();
         if (count(state, CHANGE) < bounds.changes()) {
             for (var change : changes.computeIfAbsent(members, this::changesOf)) {
-                taker.accept(new Event.Change(FIRST_CHANGE + count(state, CHANGE), change), CHANGE);
+                taker.accept(new ServerEvent.Change(FIRST_CHANGE + count(state, CHANGE), change), CHANGE);
             }
         }
         if (count(state, TRANSFER) < bounds.transfers()) {
-            members.voters().forEach(target -> taker.accept(new Event.Transfer(target), TRANSFER));
+            members.voters().forEach(target -> taker.accept(new ServerEvent.Transfer(target), TRANSFER));
         }
     }
 

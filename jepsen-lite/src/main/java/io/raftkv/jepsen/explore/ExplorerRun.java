@@ -33,13 +33,13 @@ final class ExplorerRun {
     /** A leader that hears from nobody steps down after fewer timeouts than this. */
     private static final int MAX_TIMEOUTS = 8;
 
-    private final Renamings renamings;
+    private final Symmetry symmetry;
     private final Run run;
     private final List<Action> actions = new ArrayList<>();
     private final Map<Long, Long> heardFromLeader = new HashMap<>();
 
     private ExplorerRun(Bounds bounds, RaftConfig.Elections elections) {
-        this.renamings = new Renamings(bounds.servers());
+        this.symmetry = new Symmetry(bounds.servers());
         this.run = new Run(bounds.founders(), elections, step -> {});
     }
 
@@ -47,7 +47,7 @@ final class ExplorerRun {
      * The run as the explorer's address contains it. Empty if the same events break no guarantee there,
      * where all servers share one clock.
      */
-    static String of(Bounds bounds, RaftConfig.Elections elections, List<Happened> way) {
+    static String of(Bounds bounds, RaftConfig.Elections elections, List<TraceStep> way) {
         if (bounds.hasLeases()) {
             return ""; // the explorer's servers have none
         }
@@ -72,12 +72,12 @@ final class ExplorerRun {
         run.act(action);
     }
 
-    private void happen(long server, Event event) {
+    private void happen(long server, ServerEvent event) {
         if (!run.world().hasServer(server)) {
             throw new NotRepeatable();
         }
         switch (event) {
-            case Event.Receive(Message message) -> {
+            case ServerEvent.Receive(Message message) -> {
                 if (message instanceof RequestVote || message instanceof PreVote) {
                     endTrust(server);
                 }
@@ -86,26 +86,27 @@ final class ExplorerRun {
                     heardFromLeader.put(server, run.world().now());
                 }
             }
-            case Event.Timeout() -> act(new Action.Timeout(server));
-            case Event.Stand(int voter) -> stand(server, voter);
-            case Event.Silence() -> {
+            case ServerEvent.Timeout() -> act(new Action.Timeout(server));
+            case ServerEvent.Stand(int voter) -> stand(server, voter);
+            case ServerEvent.Silence() -> {
                 for (int i = 0;
                         i < MAX_TIMEOUTS && run.world().server(server).raft().isLeader();
                         i++) {
                     act(new Action.Timeout(server));
                 }
             }
-            case Event.Propose ignored -> act(new Action.Propose(server));
-            case Event.Read ignored -> act(new Action.Read(server));
-            case Event.Change change -> act(actionOf(server, change.change().steps()));
-            case Event.Transfer(long target) -> act(new Action.Transfer(server, number(target)));
-            case Event.Compact() -> act(new Action.Compact(server));
-            case Event.SnapshotEnds(InstallSnapshot request) -> act(new Action.Lose(find(request)));
-            case Event.Tick() -> throw new NotRepeatable();
-            case Event.Crash() -> act(new Action.Crash(server));
-            case Event.Restart() -> act(new Action.Restart(server));
-            case Event.SlowDisk() -> act(new Action.SlowDisk(server));
-            case Event.Force() -> act(new Action.Force(server));
+            case ServerEvent.Propose ignored -> act(new Action.Propose(server));
+            case ServerEvent.Read ignored -> act(new Action.Read(server));
+            case ServerEvent.Change change ->
+                act(actionOf(server, change.change().steps()));
+            case ServerEvent.Transfer(long target) -> act(new Action.Transfer(server, number(target)));
+            case ServerEvent.Compact() -> act(new Action.Compact(server));
+            case ServerEvent.SnapshotEnds(InstallSnapshot request) -> act(new Action.Lose(find(request)));
+            case ServerEvent.Tick() -> throw new NotRepeatable();
+            case ServerEvent.Crash() -> act(new Action.Crash(server));
+            case ServerEvent.Restart() -> act(new Action.Restart(server));
+            case ServerEvent.SlowDisk() -> act(new Action.SlowDisk(server));
+            case ServerEvent.Force() -> act(new Action.Force(server));
         }
     }
 
@@ -118,14 +119,14 @@ final class ExplorerRun {
     }
 
     private long number(long id) {
-        return renamings.position(id) + 1L;
+        return symmetry.position(id) + 1L;
     }
 
     private void stand(long server, int voter) {
         act(new Action.Timeout(server));
         Configuration members = run.world().server(server).raft().configuration();
         for (long asked : members.members()) {
-            if (asked == voter || (voter == Event.ALL && asked != server && members.isVoter(asked))) {
+            if (asked == voter || (voter == ServerEvent.ALL && asked != server && members.isVoter(asked))) {
                 endTrust(asked);
                 act(new Action.Deliver(last(PreVote.class, server, asked)));
                 act(new Action.Deliver(last(PreVoteResponse.class, asked, server)));
@@ -145,7 +146,7 @@ final class ExplorerRun {
 
     /** The newest message that reads the same. */
     private long find(Message message) {
-        var text = renamings.inShort(message.toString());
+        var text = symmetry.inShort(message.toString());
         return Stream.concat(run.world().messages().stream(), run.world().transfers().stream())
                 .filter(sent -> sent.message().toString().equals(text))
                 .max(Comparator.comparingLong(World.Sent::number))

@@ -30,7 +30,7 @@ final class FairRun {
     /** Above the numbers of all commands and changes of the search. */
     private static final int FIRST_COMMAND = 101;
 
-    private final Cluster cluster;
+    private final OrderedCluster cluster;
     private final Outage outage;
     private final boolean triesTransfer;
 
@@ -44,7 +44,7 @@ final class FairRun {
     private final List<Long> reads = new ArrayList<>();
     private int nextCommand = FIRST_COMMAND;
 
-    FairRun(Cluster cluster, Outage outage, boolean triesTransfer) {
+    FairRun(OrderedCluster cluster, Outage outage, boolean triesTransfer) {
         this.cluster = cluster;
         this.outage = outage;
         this.triesTransfer = triesTransfer;
@@ -67,7 +67,8 @@ final class FairRun {
                         .toNanos();
         for (String lack = advance(); lack != null; lack = advance()) {
             left -= Math.max(fireNextTimer(), 1_000_000); // so that a timer that is always due ends the run too
-            GuaranteeBroken.unless(left > 0, Cluster.PROGRESS, "after " + PATIENCE + " election timeouts, " + lack);
+            GuaranteeBroken.unless(
+                    left > 0, OrderedCluster.PROGRESS, "after " + PATIENCE + " election timeouts, " + lack);
         }
         if (triesTransfer) {
             transfer();
@@ -76,15 +77,15 @@ final class FairRun {
 
     private void begin() {
         if (outage.kind() == Outage.Kind.DOWN) {
-            cluster.happen(missing, new Event.Crash());
+            cluster.happen(missing, new ServerEvent.Crash());
         }
-        for (LoneServer lone : running()) {
+        for (IsolatedServer lone : running()) {
             long id = lone.server().id();
             if (lone.server().isSlow()) {
-                cluster.happen(id, new Event.Force());
+                cluster.happen(id, new ServerEvent.Force());
             }
             List.copyOf(lone.snapshotsUnderWay())
-                    .forEach(request -> cluster.happen(id, new Event.SnapshotEnds(request)));
+                    .forEach(request -> cluster.happen(id, new ServerEvent.SnapshotEnds(request)));
             if (raftOf(lone).isLeader()) {
                 // Its heartbeat comes first if the clocks allow it, because a new leader would hide that it is stuck.
                 lone.clock().skipTo(raftOf(lone).nextDeadline());
@@ -95,20 +96,20 @@ final class FairRun {
 
     /** Lets time pass until the first timer is due, and returns how many nanoseconds that took. */
     private long fireNextTimer() {
-        List<LoneServer> running = running();
-        LoneServer first = running.getFirst();
-        for (LoneServer lone : running) {
+        List<IsolatedServer> running = running();
+        IsolatedServer first = running.getFirst();
+        for (IsolatedServer lone : running) {
             if (untilTimer(lone) < untilTimer(first)) {
                 first = lone;
             }
         }
         long nanos = Math.max(untilTimer(first), 0);
         running.forEach(lone -> lone.clock().pass(nanos));
-        cluster.happen(first.server().id(), new Event.Timeout());
+        cluster.happen(first.server().id(), new ServerEvent.Timeout());
         return nanos;
     }
 
-    private static long untilTimer(LoneServer lone) {
+    private static long untilTimer(IsolatedServer lone) {
         return raftOf(lone).nextDeadline() - lone.clock().now();
     }
 
@@ -153,7 +154,7 @@ final class FairRun {
                 || members.joining().stream().anyMatch(id -> id != missing)) {
             return "server " + leader.self() + " leads " + members + " and has not completed that change";
         }
-        for (LoneServer lone : running()) {
+        for (IsolatedServer lone : running()) {
             if (!lone.owedReads().isEmpty()) {
                 return "server " + lone.server().id() + " has not answered read "
                         + lone.owedReads().iterator().next();
@@ -169,7 +170,7 @@ final class FairRun {
         reads.clear();
         for (long id : members(leader)) {
             requestedIndex++;
-            cluster.happen(id, new Event.Propose(nextCommand++));
+            cluster.happen(id, new ServerEvent.Propose(nextCommand++));
             reads.add(cluster.read(id));
         }
     }
@@ -181,11 +182,11 @@ final class FairRun {
         }
         for (long target : members(leader)) {
             if (target != leader.self() && leader.configuration().isVoter(target)) {
-                cluster.happen(leader.self(), new Event.Transfer(target));
+                cluster.happen(leader.self(), new ServerEvent.Transfer(target));
                 cluster.deliver(id -> id != missing);
                 GuaranteeBroken.unless(
                         raftOf(cluster.server(target)).isLeader(),
-                        Cluster.PROGRESS,
+                        OrderedCluster.PROGRESS,
                         "a new leadership transfer from server " + leader.self() + " to server " + target + " fails");
                 return;
             }
@@ -195,7 +196,7 @@ final class FairRun {
     /** The leader with the highest term, apart from the server with the outage; null if there is none. */
     private @Nullable Raft leader() {
         Raft leader = null;
-        for (LoneServer lone : cluster.servers()) {
+        for (IsolatedServer lone : cluster.servers()) {
             Raft raft = raftOf(lone);
             if (raft.self() != missing
                     && raft.isLeader()
@@ -212,13 +213,13 @@ final class FairRun {
                 .toList();
     }
 
-    private List<LoneServer> running() {
+    private List<IsolatedServer> running() {
         return cluster.servers().stream()
                 .filter(lone -> lone.server().isRunning())
                 .toList();
     }
 
-    private static Raft raftOf(LoneServer lone) {
+    private static Raft raftOf(IsolatedServer lone) {
         return lone.server().raft();
     }
 }

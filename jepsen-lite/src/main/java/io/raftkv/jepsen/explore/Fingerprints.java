@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes objects by everything that they contain, private fields included. So the core needs no method for this, and no
- * part of a state can be forgotten. Each object gets one hash for each of the {@link Renamings}.
+ * part of a state can be forgotten. Each object gets one hash for each of the {@link Symmetry}.
  * <p>The fields of the JDK's classes cannot be read. Its values and containers count by their content; its other objects,
  * such as loggers, do not count.
  *
- * <p>Without leases all times count as equal, because a {@link Clock} then lets a timer run out at any moment.
+ * <p>Without leases all times count as equal, because a {@link ModelClock} then lets a timer run out at any moment.
  */
 final class Fingerprints {
 
     /** Larger than any other number in the core. */
-    private static final long EARLIEST_TIME = Clock.BEGINNING / 2;
+    private static final long EARLIEST_TIME = ModelClock.BEGINNING / 2;
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
@@ -44,15 +44,15 @@ final class Fingerprints {
         }
     };
 
-    private final Renamings renamings;
+    private final Symmetry symmetry;
     private final boolean countsTimes;
     private final Map<ByteBuffer, long[]> configurations = new HashMap<>();
 
     /** The objects whose fields are being hashed. A field may refer back to one of them. */
     private final List<Object> enclosing = new ArrayList<>();
 
-    Fingerprints(Renamings renamings, boolean countsTimes) {
-        this.renamings = renamings;
+    Fingerprints(Symmetry symmetry, boolean countsTimes) {
+        this.symmetry = symmetry;
         this.countsTimes = countsTimes;
     }
 
@@ -74,7 +74,7 @@ final class Fingerprints {
 
     /** The hashes of an object, one for each renaming. */
     long[] of(Object value) {
-        var hashes = new long[renamings.count()];
+        var hashes = new long[symmetry.count()];
         add(value, hashes);
         return hashes;
     }
@@ -93,9 +93,9 @@ final class Fingerprints {
     }
 
     private void addNumber(long number, long[] hashes) {
-        if (renamings.isId(number)) {
+        if (symmetry.isId(number)) {
             for (int renaming = 0; renaming < hashes.length; renaming++) {
-                hashes[renaming] = mix(hashes[renaming] + renamings.newId(renaming, number) + 1);
+                hashes[renaming] = mix(hashes[renaming] + symmetry.newId(renaming, number) + 1);
             }
         } else if (!countsTimes && number >= EARLIEST_TIME && number != Long.MAX_VALUE) {
             addConstant(0, hashes);
@@ -169,7 +169,7 @@ final class Fingerprints {
     /** Configurations list their members by id. This order means nothing after a renaming. */
     private boolean isOfIds(Collection<?> list) {
         for (Object element : list) {
-            if (!(element instanceof Long id && renamings.isId(id))) {
+            if (!(element instanceof Long id && symmetry.isId(id))) {
                 return false;
             }
         }

@@ -15,14 +15,14 @@ final class FirstFailure {
 
     private final Bounds bounds;
     private final RaftConfig.Elections elections;
-    private final Renamings renamings;
-    private List<Happened> opening = List.of();
+    private final Symmetry symmetry;
+    private List<TraceStep> opening = List.of();
     private @Nullable Violation violation;
 
-    FirstFailure(Bounds bounds, RaftConfig.Elections elections, Renamings renamings) {
+    FirstFailure(Bounds bounds, RaftConfig.Elections elections, Symmetry symmetry) {
         this.bounds = bounds;
         this.elections = elections;
-        this.renamings = renamings;
+        this.symmetry = symmetry;
     }
 
     boolean exists() {
@@ -33,18 +33,18 @@ final class FirstFailure {
         return Optional.ofNullable(violation);
     }
 
-    /** All later ways begin after these events of the {@link Opening}. */
-    void openedWith(List<Happened> events) {
+    /** All later ways begin after these events of the {@link InitialEvents}. */
+    void openedWith(List<TraceStep> events) {
         opening = events;
     }
 
     void failedToStart(Throwable failure) {
-        keep(OWN_CHECK, ServerStates.describe(failure), List.of("a server starts"), "");
+        keep(OWN_CHECK, LocalStates.describe(failure), List.of("a server starts"), "");
     }
 
     /** A {@link FairRun} has failed with these events. If it is only stuck, they would be hundreds of heartbeats. */
-    void failedAfter(ClusterState state, Outage outage, List<Happened> events, Throwable failure) {
-        if (failure instanceof GuaranteeBroken stuck && stuck.guarantee().equals(Cluster.PROGRESS)) {
+    void failedAfter(GlobalState state, Outage outage, List<TraceStep> events, Throwable failure) {
+        if (failure instanceof GuaranteeBroken stuck && stuck.guarantee().equals(OrderedCluster.PROGRESS)) {
             var lines = lines(state.way(List.of()));
             lines.add(outage.text());
             keep(stuck.guarantee(), stuck.what(), lines, "");
@@ -53,15 +53,15 @@ final class FirstFailure {
         }
     }
 
-    void failed(List<Happened> way, Throwable failure) {
+    void failed(List<TraceStep> way, Throwable failure) {
         if (failure instanceof GuaranteeBroken broken) {
             failed(way, broken.guarantee(), broken.what());
         } else {
-            failed(way, OWN_CHECK, ServerStates.describe(failure));
+            failed(way, OWN_CHECK, LocalStates.describe(failure));
         }
     }
 
-    void failed(List<Happened> way, String guarantee, String what) {
+    void failed(List<TraceStep> way, String guarantee, String what) {
         var all = new ArrayList<>(opening);
         all.addAll(way);
         keep(guarantee, what, lines(way), ExplorerRun.of(bounds, elections, all));
@@ -69,13 +69,13 @@ final class FirstFailure {
 
     private void keep(String guarantee, String what, List<String> lines, String explorerRun) {
         if (violation == null) {
-            violation = new Violation(guarantee, renamings.inShort(what), lines, explorerRun);
+            violation = new Violation(guarantee, symmetry.inShort(what), lines, explorerRun);
         }
     }
 
-    private List<String> lines(List<Happened> way) {
-        var lines = new ArrayList<String>(opening.isEmpty() ? List.of() : List.of(Opening.text(bounds)));
-        way.forEach(happened -> lines.add(renamings.inShort(happened.text())));
+    private List<String> lines(List<TraceStep> way) {
+        var lines = new ArrayList<String>(opening.isEmpty() ? List.of() : List.of(InitialEvents.text(bounds)));
+        way.forEach(happened -> lines.add(symmetry.inShort(happened.text())));
         return lines;
     }
 }

@@ -1,12 +1,12 @@
 package io.raftkv.jepsen.explore;
 
-import io.raftkv.jepsen.explore.ServerState.Transition;
+import io.raftkv.jepsen.explore.LocalState.Transition;
 import io.raftkv.raft.world.GuaranteeBroken;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** Reports the transitions of servers to {@link Guarantees}, once for each history. */
+/** Reports the transitions of servers to {@link SafetyInvariants}, once for each history. */
 final class Histories {
 
     /**
@@ -16,7 +16,7 @@ final class Histories {
      * @param successors the histories after the transitions that have been checked
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record History(Guarantees guarantees, long[] hashes, IdentityHashMap<Transition, History> successors) {}
+    record History(SafetyInvariants guarantees, long[] hashes, IdentityHashMap<Transition, History> successors) {}
 
     private final Fingerprints fingerprints;
     private final Map<Long, History> known = new HashMap<>();
@@ -25,7 +25,7 @@ final class Histories {
         this.fingerprints = fingerprints;
     }
 
-    History of(Guarantees guarantees) {
+    History of(SafetyInvariants guarantees) {
         long[] hashes = fingerprints.of(guarantees);
         return known.computeIfAbsent(hashes[0], unused -> new History(guarantees, hashes, new IdentityHashMap<>()));
     }
@@ -35,7 +35,7 @@ final class Histories {
      *
      * @throws GuaranteeBroken if a guarantee does not hold
      */
-    History after(History history, ServerState before, Transition transition) {
+    History after(History history, LocalState before, Transition transition) {
         if (!transition.makesHistory()) {
             return history;
         }

@@ -19,8 +19,8 @@ record Outage(Kind kind, int position) {
     }
 
     /** No outage, each server down, and each leader deaf. Empty while a server is about to restart. */
-    static List<Outage> all(ClusterState state) {
-        for (ServerState server : state.servers()) {
+    static List<Outage> all(GlobalState state) {
+        for (LocalState server : state.servers()) {
             if (!server.isRunning()) {
                 return List.of();
             }
@@ -39,13 +39,13 @@ record Outage(Kind kind, int position) {
      * Whether the other servers are sure to be a majority. While a new configuration is not committed, Raft may
      * need every server: the longest log can be that of a learner, whose vote only some candidates need.
      */
-    boolean leavesMajority(ClusterState state) {
+    boolean leavesMajority(GlobalState state) {
         if (kind == Kind.NONE) {
             return true;
         }
         ConfigurationEntry committed = state.history().guarantees().committedMembers();
         long missing = state.servers()[position].self();
-        for (ServerState server : state.servers()) {
+        for (LocalState server : state.servers()) {
             boolean isChanging = server.seen().log().stream()
                     .filter(entry -> entry.type() == EntryType.CONFIGURATION && entry.index() > committed.index())
                     .anyMatch(entry -> !Configuration.decode(entry.payload()).equals(committed.configuration()));
@@ -63,7 +63,7 @@ record Outage(Kind kind, int position) {
     }
 
     /** The same for runs that begin alike, apart from the names of the servers. */
-    long hash(ClusterState state) {
+    long hash(GlobalState state) {
         long least = Long.MAX_VALUE;
         for (int renaming = 0; renaming < state.history().hashes().length; renaming++) {
             long sum = state.history().guarantees().lastCommitted().index();

@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.explore;
 
-import io.raftkv.jepsen.explore.ClusterState.Step;
-import io.raftkv.jepsen.explore.ServerState.Transition;
+import io.raftkv.jepsen.explore.GlobalState.Step;
+import io.raftkv.jepsen.explore.LocalState.Transition;
 import io.raftkv.raft.core.PreVote;
 import io.raftkv.raft.core.PreVoteResponse;
 import io.raftkv.raft.core.RaftConfig;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * way to a broken guarantee is the shortest that there is, unless it ends in a {@link FairRun}.
  *
  * <p>Messages can be lost, repeated, delayed, and overtake each other without a limit. One thing is simpler than in a
- * real cluster: a pre-vote and its answer take no time. {@link Clock} says what time means, and {@link FairRun} what
+ * real cluster: a pre-vote and its answer take no time. {@link ModelClock} says what time means, and {@link FairRun} what
  * must finally happen.
  */
 public final class StateSpace {
@@ -48,16 +48,16 @@ public final class StateSpace {
     private static final int MAX_STATES_AHEAD = 200_000;
 
     private final Bounds bounds;
-    private final Renamings renamings;
+    private final Symmetry symmetry;
 
-    private final Messages messages;
-    private final ServerStates states;
+    private final MessageNumbers messages;
+    private final LocalStates states;
     private final Histories histories;
     private final Choices choices;
     private final FirstFailure firstFailure;
     private final VisitedStates visited = new VisitedStates();
     private final VisitedStates fairRuns = new VisitedStates();
-    private List<ClusterState> next = new ArrayList<>();
+    private List<GlobalState> next = new ArrayList<>();
 
     /** The number of events that lead to the states in {@link #next}. */
     private int steps;
@@ -72,24 +72,24 @@ public final class StateSpace {
     /** A search within these bounds, with or without pre-vote. */
     public StateSpace(Bounds bounds, RaftConfig.Elections elections) {
         this.bounds = bounds;
-        this.renamings = new Renamings(bounds.servers());
-        var fingerprints = new Fingerprints(renamings, bounds.hasLeases());
-        this.messages = new Messages(renamings, fingerprints);
-        this.states = new ServerStates(bounds, elections, renamings, fingerprints, messages);
+        this.symmetry = new Symmetry(bounds.servers());
+        var fingerprints = new Fingerprints(symmetry, bounds.hasLeases());
+        this.messages = new MessageNumbers(symmetry, fingerprints);
+        this.states = new LocalStates(bounds, elections, symmetry, fingerprints, messages);
         this.histories = new Histories(fingerprints);
-        this.firstFailure = new FirstFailure(bounds, elections, renamings);
-        this.choices = new Choices(bounds, renamings);
+        this.firstFailure = new FirstFailure(bounds, elections, symmetry);
+        this.choices = new Choices(bounds, symmetry);
     }
 
     /** A search with other bounds that shares what {@code outer} has learned about the core. */
     private StateSpace(StateSpace outer, Bounds bounds) {
         this.bounds = bounds;
         this.firstFailure = outer.firstFailure;
-        this.renamings = outer.renamings;
+        this.symmetry = outer.symmetry;
         this.messages = outer.messages;
         this.states = outer.states;
         this.histories = outer.histories;
-        this.choices = new Choices(bounds, renamings);
+        this.choices = new Choices(bounds, symmetry);
     }
 
     /**
@@ -117,10 +117,11 @@ public final class StateSpace {
     /** The same, but ends in the middle of a step when the time is up. */
     public Optional<Violation> search(Duration within, Predicate<Progress> goesOn) {
         long start = System.nanoTime();
-        ClusterState first;
+        GlobalState first;
         try {
-            var servers = renamings.ids().stream().map(states::start).toArray(ServerState[]::new);
-            first = new ClusterState(servers, noMessages(), histories.of(new Guarantees(states.founders())), 0, null);
+            var servers = symmetry.ids().stream().map(states::start).toArray(LocalState[]::new);
+            first = new GlobalState(
+                    servers, noMessages(), histories.of(new SafetyInvariants(states.founders())), 0, null);
         } catch (RuntimeException failure) {
             firstFailure.failedToStart(failure);
             return firstFailure.violation();
@@ -134,7 +135,7 @@ public final class StateSpace {
         for (steps = 1; isWanted && !firstFailure.exists() && !next.isEmpty(); steps++) {
             var current = next;
             next = new ArrayList<>();
-            for (ClusterState state : current) {
+            for (GlobalState state : current) {
                 expand(state);
                 if (firstFailure.exists() || System.nanoTime() - start > within.toNanos()) {
                     return firstFailure.violation();
@@ -146,21 +147,21 @@ public final class StateSpace {
         return firstFailure.violation();
     }
 
-    private Network noMessages() {
-        return Network.empty(bounds.servers(), renamings.count());
+    private SentMessages noMessages() {
+        return SentMessages.empty(bounds.servers(), symmetry.count());
     }
 
-    private Cluster clusterIn(ClusterState state, Guarantees guarantees) {
-        return new Cluster(
-                renamings, Arrays.stream(state.servers()).map(states::repeat).toList(), guarantees);
+    private OrderedCluster clusterIn(GlobalState state, SafetyInvariants guarantees) {
+        return new OrderedCluster(
+                symmetry, Arrays.stream(state.servers()).map(states::repeat).toList(), guarantees);
     }
 
-    /** Visits the state after the {@link Opening}. */
-    private void open(ClusterState first) {
+    /** Visits the state after the {@link InitialEvents}. */
+    private void open(GlobalState first) {
         var guarantees = first.history().guarantees().copy();
         var cluster = clusterIn(first, guarantees);
         try {
-            Opening.play(bounds, renamings, cluster);
+            InitialEvents.play(bounds, symmetry, cluster);
         } catch (RuntimeException | AssertionError | StackOverflowError failure) {
             firstFailure.failed(first.way(cluster.way()), failure);
             return;
@@ -168,15 +169,15 @@ public final class StateSpace {
         firstFailure.openedWith(cluster.way());
         var servers = cluster.servers().stream()
                 .map(lone -> states.after(lone.server().id(), cluster.way()))
-                .toArray(ServerState[]::new);
-        visit(new ClusterState(servers, noMessages(), histories.of(guarantees), 0, null));
+                .toArray(LocalState[]::new);
+        visit(new GlobalState(servers, noMessages(), histories.of(guarantees), 0, null));
     }
 
-    private void expand(ClusterState state) {
+    private void expand(GlobalState state) {
         for (int position = 0; position < state.servers().length; position++) {
             if (!state.servers()[position].isRunning()) {
                 // To the others, a server that stays down looks like one that restarts at once and receives nothing.
-                happen(state, position, new Event.Restart(), 0);
+                happen(state, position, new ServerEvent.Restart(), 0);
                 return;
             }
         }
@@ -197,13 +198,13 @@ public final class StateSpace {
         }
     }
 
-    private void happen(ClusterState state, int position, Event event, long use) {
+    private void happen(GlobalState state, int position, ServerEvent event, long use) {
         follow(state, position, event, states.after(state.servers()[position], event), use);
     }
 
-    private void tick(ClusterState state) {
-        var tick = new Happened(Event.ALL, new Event.Tick());
-        ClusterState later = state;
+    private void tick(GlobalState state) {
+        var tick = new TraceStep(ServerEvent.ALL, new ServerEvent.Tick());
+        GlobalState later = state;
         for (int position = 0; position < state.servers().length && later != null; position++) {
             var transition = states.after(state.servers()[position], tick.event());
             later = after(later, position, transition, new Step(state.last(), tick), position == 0 ? Choices.TICK : 0);
@@ -214,8 +215,8 @@ public final class StateSpace {
     }
 
     /** A timer runs out. If the server asks for pre-votes, one voter answers at once, or all if one is not enough. */
-    private void stand(ClusterState state, int position) {
-        var asking = states.after(state.servers()[position], new Event.Timeout());
+    private void stand(GlobalState state, int position) {
+        var asking = states.after(state.servers()[position], new ServerEvent.Timeout());
         if (asking.sent().length == 0 || !arePreVotes(asking.sent())) {
             follow(state, position, asking.event(), asking, 0);
             return;
@@ -226,7 +227,7 @@ public final class StateSpace {
             needsMore |= answer(waiting, position, messages.receiver(request) + 1, request);
         }
         if (needsMore && asking.sent().length > 1) {
-            answer(waiting, position, Event.ALL, asking.sent());
+            answer(waiting, position, ServerEvent.ALL, asking.sent());
         }
     }
 
@@ -240,8 +241,8 @@ public final class StateSpace {
     }
 
     /** Voters answer pre-votes in turn until the election begins. Returns whether one agreed, but it did not begin. */
-    private boolean answer(ClusterState waiting, int position, int voters, int... requests) {
-        var event = new Event.Stand(voters);
+    private boolean answer(GlobalState waiting, int position, int voters, int... requests) {
+        var event = new ServerEvent.Stand(voters);
         long term = waiting.servers()[position].term();
         boolean isPromised = false;
         var state = waiting;
@@ -266,19 +267,19 @@ public final class StateSpace {
         return isPromised;
     }
 
-    private void follow(ClusterState state, int position, Event event, Transition transition, long use) {
+    private void follow(GlobalState state, int position, ServerEvent event, Transition transition, long use) {
         if (transition.changesNothing(state.servers()[position])
                 || transition.next().term() > bounds.terms()) {
             return;
         }
-        var later = after(state, position, transition, new Step(state.last(), new Happened(position + 1, event)), use);
+        var later = after(state, position, transition, new Step(state.last(), new TraceStep(position + 1, event)), use);
         if (later != null) {
             visit(later);
         }
     }
 
     /** The state after a transition of one server; null if a guarantee is broken. */
-    private @Nullable ClusterState after(ClusterState state, int position, Transition transition, Step step, long use) {
+    private @Nullable GlobalState after(GlobalState state, int position, Transition transition, Step step, long use) {
         if (transition.failure() != null) {
             firstFailure.failed(step.way(), FirstFailure.OWN_CHECK, transition.failure());
             return null;
@@ -286,7 +287,7 @@ public final class StateSpace {
         var servers = state.servers().clone();
         servers[position] = transition.next();
         try {
-            return new ClusterState(
+            return new GlobalState(
                     servers,
                     send(state.network(), position, transition, servers),
                     histories.after(state.history(), state.servers()[position], transition),
@@ -303,7 +304,7 @@ public final class StateSpace {
         return null;
     }
 
-    private Network send(Network before, int position, Transition transition, ServerState[] servers) {
+    private SentMessages send(SentMessages before, int position, Transition transition, LocalState[] servers) {
         var network = before;
         for (int message : before.to(position)) {
             if (servers[position].isPast(message, messages.get(message), states)) {
@@ -320,7 +321,7 @@ public final class StateSpace {
         return network;
     }
 
-    private void visit(ClusterState state) {
+    private void visit(GlobalState state) {
         if (firstFailure.exists() || !visited.add(state.hash())) {
             return;
         }
@@ -337,17 +338,17 @@ public final class StateSpace {
     }
 
     /** A read by lease changes nothing, so it is tried in every state and does not count towards the bound. */
-    private void readAtLeaders(ClusterState state) {
-        var read = new Event.Read(state.history().guarantees().reads() + 1);
+    private void readAtLeaders(GlobalState state) {
+        var read = new ServerEvent.Read(state.history().guarantees().reads() + 1);
         for (int position = 0; position < state.servers().length; position++) {
             if (state.servers()[position].isLeader()) {
-                var step = new Step(state.last(), new Happened(position + 1, read));
+                var step = new Step(state.last(), new TraceStep(position + 1, read));
                 after(state, position, states.after(state.servers()[position], read), step, 0);
             }
         }
     }
 
-    private void runFairly(ClusterState state) {
+    private void runFairly(GlobalState state) {
         for (Outage outage : Outage.all(state)) {
             if (firstFailure.exists() || !fairRuns.add(outage.hash(state)) || !outage.leavesMajority(state)) {
                 continue;
@@ -361,15 +362,15 @@ public final class StateSpace {
         }
     }
 
-    private void lookAhead(ClusterState state) {
+    private void lookAhead(GlobalState state) {
         looksAhead = false; // if this core cannot win that election, it would fail in thousands of similar states too
         int slow =
-                (int) Arrays.stream(state.servers()).filter(ServerState::isSlow).count();
+                (int) Arrays.stream(state.servers()).filter(LocalState::isSlow).count();
         var ahead = new StateSpace(
                 this,
                 new Bounds(bounds.servers(), Math.min(bounds.terms() + 1, Bounds.MAX), 0, 0, slow, 0)
                         .withSpares(bounds.spares()));
-        ahead.visit(new ClusterState(state.servers(), noMessages(), state.history(), 0, state.last()));
+        ahead.visit(new GlobalState(state.servers(), noMessages(), state.history(), 0, state.last()));
         for (int i = 0; i < ahead.next.size() && ahead.next.size() < MAX_STATES_AHEAD && !firstFailure.exists(); i++) {
             ahead.expand(ahead.next.get(i));
         }

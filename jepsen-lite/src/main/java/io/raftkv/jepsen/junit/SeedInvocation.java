@@ -71,7 +71,7 @@ final class SeedInvocation implements TestTemplateInvocationContext, ParameterRe
         Judgement judgement = test.judge(thrown, method.getExecutable());
         if (!judgement.isGood()) {
             failed.set(true);
-            Judgement smallest = new Smaller(
+            Judgement smallest = new VariantShrinker(
                             settings,
                             test.seed(),
                             judgement,

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One scene of a lesson: clusters, clients and their network in one simulation. Time advances only in {@link #pass} and
+ * A scenario, one scene of a lesson: clusters, clients and their network in one simulation. Time advances only in {@link #pass} and
  * while a client waits for an answer.
  */
 public final class Scene {

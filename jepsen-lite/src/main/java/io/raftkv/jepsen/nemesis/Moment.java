@@ -2,7 +2,7 @@ package io.raftkv.jepsen.nemesis;
 
 import java.time.Duration;
 
-/** A moment that a fault can wait for. Most bugs show when a fault hits a cluster that is about to change something. */
+/** A trigger: a moment that a fault can wait for. Most bugs show when a fault hits a cluster that is about to change something. */
 public enum Moment {
     /** No moment: the fault happens at its time. */
     AT_ONCE(""),

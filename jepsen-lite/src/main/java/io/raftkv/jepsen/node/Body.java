@@ -75,7 +75,7 @@ record Body(Map<?, ?> fields) {
     IllegalArgumentException wrong(String name, String expected) {
         return new IllegalArgumentException("expected " + expected + " in \"" + name + "\", but "
                 + (fields.containsKey(name)
-                        ? "found " + Breach.quote(PlainJson.write(fields.get(name)))
+                        ? "found " + ProtocolViolation.quote(PlainJson.write(fields.get(name)))
                         : "that field is missing"));
     }
 }

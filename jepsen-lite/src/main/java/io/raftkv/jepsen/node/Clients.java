@@ -35,7 +35,7 @@ final class Clients {
     private static final long KEY_DOES_NOT_EXIST = 20;
 
     /** A request that has been sent. */
-    private record Sent(Client client, Request request, long at, Consumer<EventType> then) {}
+    private record Sent(Client client, NodeRequest request, long at, Consumer<EventType> then) {}
 
     private record Client(Node node, ClientProcess process) {
         String name() {
@@ -47,8 +47,8 @@ final class Clients {
 
     private final Plan plan;
     private final NodeWorkload workload;
-    private final Agenda agenda;
-    private final Network network;
+    private final EventQueue events;
+    private final NodeNetwork network;
     private final long timeoutNanos;
     private final List<Client> working = new ArrayList<>();
     private final List<Client> readers = new ArrayList<>();
@@ -61,10 +61,16 @@ final class Clients {
 
     private final Map<String, Integer> strays = new HashMap<>();
 
-    Clients(Plan plan, NodeWorkload workload, List<Node> nodes, Agenda agenda, Network network, Recorder recorder) {
+    Clients(
+            Plan plan,
+            NodeWorkload workload,
+            List<Node> nodes,
+            EventQueue events,
+            NodeNetwork network,
+            Recorder recorder) {
         this.plan = plan;
         this.workload = workload;
-        this.agenda = agenda;
+        this.events = events;
         this.network = network;
         var latency = requireNonNull(plan.spec().program()).latency().mean();
         this.timeoutNanos = workload.timeout().plus(latency.multipliedBy(10)).toNanos();
@@ -94,7 +100,7 @@ final class Clients {
         if (at >= spec.time().toNanos()) {
             return;
         }
-        agenda.at(at, () -> {
+        events.at(at, () -> {
             var client = working.get(number);
             if (!client.process.waits() && plan.operations().include(new Operations.Start(at, number))) {
                 var request = workload.next(new NodeWorkload.Turn(number, turn * spec.clients() + number, random));
@@ -115,7 +121,7 @@ final class Clients {
         return answered;
     }
 
-    private void readFinally(Client reader, Iterator<Request> requests, List<Node> answered) {
+    private void readFinally(Client reader, Iterator<NodeRequest> requests, List<Node> answered) {
         if (!requests.hasNext()) {
             answered.add(reader.node);
             return;
@@ -127,9 +133,9 @@ final class Clients {
         });
     }
 
-    private void send(Client client, Request request, Consumer<EventType> then) {
+    private void send(Client client, NodeRequest request, Consumer<EventType> then) {
         client.process.invoke(request);
-        var sent = new Sent(client, request, agenda.now(), then);
+        var sent = new Sent(client, request, events.now(), then);
         if (!client.node.isRunning()) {
             finish(sent, null, new NotDoneException(client.node.name() + " is down"));
             return;
@@ -138,8 +144,8 @@ final class Clients {
         waiting.put(id, sent);
         network.request(
                 client.node,
-                Message.of(id.client(), client.node.name(), request.body().with("msg_id", id.id())));
-        agenda.after(timeoutNanos, () -> {
+                NodeMessage.of(id.client(), client.node.name(), request.body().with("msg_id", id.id())));
+        events.after(timeoutNanos, () -> {
             if (waiting.remove(id) != null) {
                 givenUp.put(id, sent.at());
                 then.accept(client.process.timeOut());
@@ -150,9 +156,9 @@ final class Clients {
     /**
      * A message has arrived at a client.
      *
-     * @throws Breach if it is not a response to one of its requests
+     * @throws ProtocolViolation if it is not a response to one of its requests
      */
-    void receive(Node from, Message message) {
+    void receive(Node from, NodeMessage message) {
         try {
             var id = new RequestId(message.dest(), message.body().number("in_reply_to"));
             if (id.id() < 1 || id.id() > lastIds.getOrDefault(id.client(), 0L)) {
@@ -165,7 +171,7 @@ final class Clients {
                 accept(sent, message.body());
             }
         } catch (IllegalArgumentException wrong) {
-            throw message.breach(from.name(), wrong.getMessage());
+            throw message.violation(from.name(), wrong.getMessage());
         }
     }
 
@@ -179,7 +185,8 @@ final class Clients {
             throw answer.wrong("type", "\"" + success + "\" or \"error\"");
         }
         long code = answer.number("code");
-        String text = "error " + code + (answer.fields().get("text") instanceof String t ? ": " + Breach.quote(t) : "");
+        String text = "error " + code
+                + (answer.fields().get("text") instanceof String t ? ": " + ProtocolViolation.quote(t) : "");
         if (code == KEY_DOES_NOT_EXIST
                 && sent.request().body().fields().containsKey("key")
                 && success.equals("read_ok")) {
@@ -194,16 +201,17 @@ final class Clients {
     }
 
     /** Faults cause such answers in correct programs, too, so they are no violation. */
-    private void noteStray(Node from, Message message, @Nullable Long askedAt) {
+    private void noteStray(Node from, NodeMessage message, @Nullable Long askedAt) {
         String kind = askedAt == null ? "twice" : "late";
         String how = askedAt == null
                 ? "answered a request a second time"
-                : "answered after " + (agenda.now() - askedAt) / 1_000_000 + " ms, but clients wait "
+                : "answered after " + (events.now() - askedAt) / 1_000_000 + " ms, but clients wait "
                         + timeoutNanos / 1_000_000 + " ms";
         strays.merge(kind, 1, Integer::sum);
         firstStrays.putIfAbsent(
                 kind,
-                from.name() + " " + how + ", in line " + message.lineNumber() + ": " + Breach.quote(message.line()));
+                from.name() + " " + how + ", in line " + message.lineNumber() + ": "
+                        + ProtocolViolation.quote(message.line()));
     }
 
     /** A line for the late answers and one for the repeated ones, if there were any. */

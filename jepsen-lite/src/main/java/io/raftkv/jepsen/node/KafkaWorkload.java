@@ -22,7 +22,7 @@ final class KafkaWorkload implements NodeWorkload {
     }
 
     @Override
-    public Request next(Turn turn) {
+    public NodeRequest next(Turn turn) {
         var seen = polled.computeIfAbsent(turn.client(), none -> new HashMap<>());
         var some = new TreeSet<>(List.of("" + keys.toRead(turn), "" + keys.toRead(turn)));
         int kind = turn.random().nextInt(10);
@@ -30,23 +30,23 @@ final class KafkaWorkload implements NodeWorkload {
             String key = "" + keys.toWrite(turn);
             long message = turn.number();
             var body = Body.of("send", "key", key, "msg", message);
-            return new Request("send", key, message, body, answer -> answer.number("offset"));
+            return new NodeRequest("send", key, message, body, answer -> answer.number("offset"));
         }
         if (kind == 4) {
             var body = Body.of("list_committed_offsets", "keys", List.copyOf(some));
-            return new Request("list_committed_offsets", null, List.copyOf(some), body, KafkaWorkload::committed);
+            return new NodeRequest("list_committed_offsets", null, List.copyOf(some), body, KafkaWorkload::committed);
         }
         var offsets = new TreeMap<String, Long>();
         if (kind == 5 && seen.keySet().containsAll(some)) {
             some.forEach(key -> offsets.put(key, seen.get(key)));
-            return Request.of("commit_offsets", null, offsets, Body.of("commit_offsets", "offsets", offsets));
+            return NodeRequest.of("commit_offsets", null, offsets, Body.of("commit_offsets", "offsets", offsets));
         }
         some.forEach(key -> offsets.put(key, seen.getOrDefault(key, -1L) + 1));
         return poll(offsets, seen);
     }
 
-    private static Request poll(Map<String, Long> offsets, Map<String, Long> seen) {
-        return new Request("poll", null, offsets, Body.of("poll", "offsets", offsets), answer -> {
+    private static NodeRequest poll(Map<String, Long> offsets, Map<String, Long> seen) {
+        return new NodeRequest("poll", null, offsets, Body.of("poll", "offsets", offsets), answer -> {
             var logs = new Body(answer.object("msgs"));
             var result = new HashMap<String, List<?>>();
             for (Object name : logs.fields().keySet()) {
@@ -72,7 +72,7 @@ final class KafkaWorkload implements NodeWorkload {
     }
 
     @Override
-    public List<Request> finalRequests(String node) {
+    public List<NodeRequest> finalRequests(String node) {
         return keys.latest().stream()
                 .map(key -> poll(Map.of("" + key, 0L), new HashMap<>()))
                 .toList();

@@ -28,8 +28,8 @@ final class Node {
     private static final long SLEEP_NANOS = 30_000;
 
     /** What a node needs from its run. */
-    interface Surroundings {
-        Agenda agenda();
+    interface Context {
+        EventQueue events();
 
         /** The command that starts the node for the given time, counted from 0. */
         ProcessBuilder command(Node node, int start);
@@ -41,7 +41,7 @@ final class Node {
         Duration patience();
 
         /** Passes on a message that the node has printed. */
-        void send(Node node, Message message);
+        void send(Node node, NodeMessage message);
 
         Timing timing();
 
@@ -51,10 +51,10 @@ final class Node {
 
     private final long id;
     private final String name;
-    private final Surroundings run;
+    private final Context run;
 
     /** Messages that arrived during a pause. */
-    private final List<Message> held = new ArrayList<>();
+    private final List<NodeMessage> held = new ArrayList<>();
 
     private volatile @Nullable NodeProcess process;
     private int starts;
@@ -65,10 +65,10 @@ final class Node {
     private long tickNanos;
 
     private long lastRequest;
-    private @Nullable Message answer;
+    private @Nullable NodeMessage answer;
 
     /** @param id the number by which faults know it, from 1 */
-    Node(long id, String name, Surroundings run) {
+    Node(long id, String name, Context run) {
         this.id = id;
         this.name = name;
         this.run = run;
@@ -101,7 +101,7 @@ final class Node {
     void introduce() {
         isStarting = true;
         for (Body request : run.introduction(this)) {
-            Message reply = ask("", OPERATOR, request);
+            NodeMessage reply = ask("", OPERATOR, request);
             if (request.is("init") && reply.body().fields().get("tick_ms") != null) {
                 tickNanos = tickNanos(reply);
             }
@@ -116,13 +116,13 @@ final class Node {
         isStarting = false;
     }
 
-    private long tickNanos(Message reply) {
+    private long tickNanos(NodeMessage reply) {
         if (reply.body().fields().get("tick_ms") instanceof Long millis
                 && millis > 0
                 && millis <= LONGEST_TICK_MILLIS) {
             return millis * 1_000_000;
         }
-        throw reply.breach(name(), "expected an integer from 1 to " + LONGEST_TICK_MILLIS + " in \"tick_ms\"");
+        throw reply.violation(name(), "expected an integer from 1 to " + LONGEST_TICK_MILLIS + " in \"tick_ms\"");
     }
 
     private void keepTicking(NodeProcess ticked) {
@@ -130,26 +130,26 @@ final class Node {
             if (!isPaused) {
                 tick("");
             }
-            run.agenda().after(tickNanos, () -> keepTicking(ticked));
+            run.events().after(tickNanos, () -> keepTicking(ticked));
         }
     }
 
     private void tick(String before) {
-        ask(before, CLOCK, Body.of("tick", "now", run.agenda().now() / 1_000_000));
+        ask(before, CLOCK, Body.of("tick", "now", run.events().now() / 1_000_000));
     }
 
     /** Sends a request, after the lines {@code before}, and waits for its answer. */
-    private Message ask(String before, String sender, Body request) {
+    private NodeMessage ask(String before, String sender, Body request) {
         var running = requireNonNull(process);
         var type = request.text("type");
         answer = null;
         running.write(
                 before
-                        + Message.of(sender, name(), request.with("msg_id", ++lastRequest))
+                        + NodeMessage.of(sender, name(), request.with("msg_id", ++lastRequest))
                                 .line(),
                 tickNanos > 0);
         long begun = System.nanoTime();
-        Message reply;
+        NodeMessage reply;
         while ((reply = answer) == null) {
             if (System.nanoTime() - begun > run.patience().toNanos()) {
                 throw silence(type, running.unfinishedLine());
@@ -159,28 +159,29 @@ final class Node {
             }
         }
         if (!reply.body().is(type + "_ok")) {
-            throw reply.breach(name(), "expected the type \"" + type + "_ok\"");
+            throw reply.violation(name(), "expected the type \"" + type + "_ok\"");
         }
         return reply;
     }
 
-    private Breach silence(String type, String unfinished) {
-        return new Breach(
+    private ProtocolViolation silence(String type, String unfinished) {
+        return new ProtocolViolation(
                 name(),
                 "silent",
                 "did not answer " + type + " within " + run.patience().toMillis() / 1e3 + " s; "
                         + (unfinished.isEmpty()
                                 ? "expected " + type + "_ok; flush standard output after each message"
-                                : "it printed " + Breach.quote(unfinished) + " without ending the line"));
+                                : "it printed " + ProtocolViolation.quote(unfinished) + " without ending the line"));
     }
 
-    private void printed(Message message) {
+    private void printed(NodeMessage message) {
         if (!message.dest().equals(OPERATOR) && !message.dest().equals(CLOCK)) {
             run.send(this, message);
             return;
         }
         if (!(message.body().fields().get("in_reply_to") instanceof Long request) || request > lastRequest) {
-            throw message.breach(name(), "expected the request's \"msg_id\", " + lastRequest + ", in \"in_reply_to\"");
+            throw message.violation(
+                    name(), "expected the request's \"msg_id\", " + lastRequest + ", in \"in_reply_to\"");
         }
         if (request == lastRequest && answer == null) {
             answer = message;
@@ -188,7 +189,7 @@ final class Node {
     }
 
     /** Gives a message to the node, which must be running. */
-    void deliver(Message message) {
+    void deliver(NodeMessage message) {
         if (isPaused) {
             held.add(message);
         } else if (tickNanos > 0) {
@@ -200,7 +201,7 @@ final class Node {
     }
 
     /** Gives an answer to a node that is starting, and may be waiting for it. */
-    void deliverAtOnce(Message message) {
+    void deliverAtOnce(NodeMessage message) {
         requireNonNull(process).write(message.line(), false);
     }
 

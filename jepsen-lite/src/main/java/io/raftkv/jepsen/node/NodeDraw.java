@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Draws a different test of a program for each seed. Many mistakes need what the usual test lacks, such as messages that
+ * A test generator: draws a different test of a program for each seed. Many mistakes need what the usual test lacks, such as messages that
  * are slow enough for two elections to overlap.
  *
  * @param usual has the program, and all values that are not drawn

@@ -43,21 +43,21 @@ final class NodeFaults implements Cluster {
     /** The last LATELY × nodes messages decide which node counts as the leader. */
     private static final int LATELY = 16;
 
-    private final Agenda agenda;
+    private final EventQueue events;
     private final List<Node> nodes;
     private final Consumer<MessageRow> picture;
     private final ActiveFaults active;
-    private final Map<String, Chase> chases = new LinkedHashMap<>();
+    private final Map<String, LeaderIsolation> chases = new LinkedHashMap<>();
     private final RandomGenerator random;
     private final Deque<Long> senders = new ArrayDeque<>();
     private final Set<String> struck = new HashSet<>();
 
-    NodeFaults(Agenda agenda, List<Node> nodes, long seed, Consumer<MessageRow> picture) {
+    NodeFaults(EventQueue events, List<Node> nodes, long seed, Consumer<MessageRow> picture) {
         this.random = new SplittableRandom(~seed);
-        this.agenda = agenda;
+        this.events = events;
         this.nodes = nodes;
         this.picture = picture;
-        this.active = new ActiveFaults(this, agenda::now);
+        this.active = new ActiveFaults(this, events::now);
     }
 
     static boolean isPossible(Fault fault) {
@@ -94,7 +94,7 @@ final class NodeFaults implements Cluster {
             senders.removeFirst();
         }
         chases.forEach((nemesis, chase) -> {
-            if (chase.strikes(from.id(), agenda.now())) {
+            if (chase.strikes(from.id(), events.now())) {
                 note(from.id(), from.name() + " is cut off", MessageRow.Change.NONE);
                 struck.add(nemesis);
             }
@@ -107,7 +107,7 @@ final class NodeFaults implements Cluster {
                 && kind == PartitionKind.PRIMARIES
                 && order.equals(List.of(Target.Group.LEADERS))) {
             note(0, step.nemesis() + " begins", MessageRow.Change.NONE);
-            chases.put(step.nemesis(), new Chase(random, nodes.size(), every.toNanos()));
+            chases.put(step.nemesis(), new LeaderIsolation(random, nodes.size(), every.toNanos()));
         } else {
             active.apply(step).forEach(this::carryOut);
         }
@@ -162,7 +162,7 @@ final class NodeFaults implements Cluster {
     }
 
     private void note(long node, String text, MessageRow.Change change) {
-        picture.accept(new MessageRow.Note(agenda.now(), node, text, change));
+        picture.accept(new MessageRow.Note(events.now(), node, text, change));
     }
 
     void healAll() {
@@ -178,7 +178,7 @@ final class NodeFaults implements Cluster {
     }
 
     boolean isCut(Link link) {
-        long now = agenda.now();
+        long now = events.now();
         return active.cutLinks().contains(link) || chases.values().stream().anyMatch(chase -> chase.cuts(link, now));
     }
 

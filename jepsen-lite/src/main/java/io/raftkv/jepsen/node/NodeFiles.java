@@ -60,11 +60,11 @@ final class NodeFiles implements AutoCloseable {
         return temp.path().resolve(node.name() + ".log");
     }
 
-    /** @throws Breach if a log threatens to fill the disk */
+    /** @throws ProtocolViolation if a log threatens to fill the disk */
     void checkLogs() {
         for (Node node : nodes) {
             if (log(node).toFile().length() > MAX_LOG_BYTES) {
-                throw new Breach(
+                throw new ProtocolViolation(
                         node.name(), "flood", "floods standard error: more than " + (MAX_LOG_BYTES >> 30) + " GiB");
             }
         }

@@ -77,7 +77,7 @@ final class NodeProcess {
         byte[] bytes = (text + "\n").getBytes(StandardCharsets.UTF_8);
         long unwritten = unwrittenBytes.addAndGet(bytes.length);
         if (unwritten > MAX_UNREAD_BYTES) {
-            throw new Breach(
+            throw new ProtocolViolation(
                     name, "deaf", "does not read its input: " + (MAX_UNREAD_BYTES >> 20) + " MiB of messages wait");
         }
         if (hasReadAll && unwritten == bytes.length && bytes.length <= PIPE_BYTES) {
@@ -100,9 +100,9 @@ final class NodeProcess {
     /**
      * Passes on some of the messages that have arrived. Returns false if there was no output.
      *
-     * @throws Breach if a line is not a message, or the process has ended
+     * @throws ProtocolViolation if a line is not a message, or the process has ended
      */
-    boolean read(Consumer<Message> receiver) {
+    boolean read(Consumer<NodeMessage> receiver) {
         boolean isBroken = isInputClosed || !process.isAlive(); // before reading, so that its last words count
         byte[] bytes;
         try {
@@ -124,13 +124,13 @@ final class NodeProcess {
         }
         line.write(bytes, from, bytes.length - from);
         if (line.size() > MAX_LINE_BYTES) {
-            throw Breach.ofLine(
+            throw ProtocolViolation.ofLine(
                     name, lines + 1, unfinishedLine(), "expected its end within " + (MAX_LINE_BYTES >> 20) + " MiB");
         }
         return bytes.length > 0;
     }
 
-    private void finishLine(Consumer<Message> receiver) {
+    private void finishLine(Consumer<NodeMessage> receiver) {
         lines++;
         String text;
         try {
@@ -139,12 +139,12 @@ final class NodeProcess {
                     .decode(ByteBuffer.wrap(line.toByteArray()))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw Breach.ofLine(name, lines, unfinishedLine(), "expected UTF-8");
+            throw ProtocolViolation.ofLine(name, lines, unfinishedLine(), "expected UTF-8");
         }
         line.reset();
         text = (text.startsWith("\uFEFF") ? text.substring(1) : text).strip();
         if (!text.isEmpty()) {
-            receiver.accept(Message.parse(name, lines, text));
+            receiver.accept(NodeMessage.parse(name, lines, text));
         }
     }
 
@@ -153,16 +153,17 @@ final class NodeProcess {
         return line.toString(StandardCharsets.UTF_8);
     }
 
-    private Breach ending() {
+    private ProtocolViolation ending() {
         if (!awaitExit()) {
-            return new Breach(name, "closed", "closed its standard input; expected it to read messages until the end");
+            return new ProtocolViolation(
+                    name, "closed", "closed its standard input; expected it to read messages until the end");
         }
         if (process.exitValue() == SIGINT_EXIT || process.exitValue() == SIGTERM_EXIT) {
             // The signal may have gone to the whole process group. Then the tester is about to end, too.
             LockSupport.parkNanos(EXIT_MILLIS * 1_000_000);
         }
-        String rest = line.size() == 0 ? "" : " and the unfinished line " + Breach.quote(unfinishedLine());
-        return new Breach(
+        String rest = line.size() == 0 ? "" : " and the unfinished line " + ProtocolViolation.quote(unfinishedLine());
+        return new ProtocolViolation(
                 name,
                 "ended",
                 "ended with exit code " + process.exitValue() + " after " + lines + (lines == 1 ? " line" : " lines")

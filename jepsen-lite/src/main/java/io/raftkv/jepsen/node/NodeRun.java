@@ -27,7 +27,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** One run: the nodes start, clients work while faults happen, everything is healed, and the nodes are asked a last time. */
-final class NodeRun implements ReplayableWorld, Node.Surroundings {
+final class NodeRun implements ReplayableWorld, Node.Context {
 
     private static final long SECOND = 1_000_000_000;
 
@@ -59,11 +59,11 @@ final class NodeRun implements ReplayableWorld, Node.Surroundings {
     private final NodeWorld world;
     private final BooleanSupplier isSearchOver;
     private final NodeWorkload workload;
-    private final Agenda agenda = new Agenda();
-    private final Recorder recorder = new Recorder(agenda::now);
+    private final EventQueue events = new EventQueue();
+    private final Recorder recorder = new Recorder(events::now);
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private final NodeFaults faults;
-    private final Network network;
+    private final NodeNetwork network;
     private final Clients clients;
     private final NodeFiles files;
 
@@ -81,9 +81,9 @@ final class NodeRun implements ReplayableWorld, Node.Surroundings {
         for (int place = 0; place < plan.spec().nodes(); place++) {
             nodes.add(new Node(place + 1L, program.nodeName(place), this));
         }
-        this.faults = new NodeFaults(agenda, nodes, plan.spec().seed(), this::draw);
-        this.network = new Network(agenda, nodes, plan.spec(), program.latency(), faults);
-        this.clients = new Clients(plan, workload, nodes, agenda, network, recorder);
+        this.faults = new NodeFaults(events, nodes, plan.spec().seed(), this::draw);
+        this.network = new NodeNetwork(events, nodes, plan.spec(), program.latency(), faults);
+        this.clients = new Clients(plan, workload, nodes, events, network, recorder);
         this.files = new NodeFiles(program.command(), nodes);
     }
 
@@ -111,8 +111,8 @@ final class NodeRun implements ReplayableWorld, Node.Surroundings {
             if (!workload.converges() && checked() instanceof Verdict.Invalid soFar) {
                 findings.add(new Finding(workload.checker().name(), soFar));
             }
-        } catch (Breach breach) {
-            findings.add(new Finding("protocol", verdict(breach)));
+        } catch (ProtocolViolation violation) {
+            findings.add(new Finding("protocol", verdict(violation)));
         }
         return false;
     }
@@ -121,7 +121,7 @@ final class NodeRun implements ReplayableWorld, Node.Surroundings {
     public void runClientsAndFaults() {
         faults.restart(nodes);
         for (Step step : plan.schedule().steps()) {
-            agenda.at(step.at().toNanos(), () -> {
+            events.at(step.at().toNanos(), () -> {
                 recorder.fault(step);
                 faults.inject(step);
             });
@@ -134,23 +134,23 @@ final class NodeRun implements ReplayableWorld, Node.Surroundings {
     private void keepWatch() {
         files.checkLogs();
         if (System.nanoTime() - reportedAt >= 10 * SECOND
-                && agenda.now() < plan.spec().time().toNanos()) {
+                && events.now() < plan.spec().time().toNanos()) {
             reportedAt = System.nanoTime();
             world.progress()
-                    .accept("seed " + plan.spec().seed() + ": " + agenda.now() / SECOND + " s of "
+                    .accept("seed " + plan.spec().seed() + ": " + events.now() / SECOND + " s of "
                             + plan.spec().time().toSeconds() + " s");
         }
-        agenda.after(SECOND / 10, this::keepWatch);
+        events.after(SECOND / 10, this::keepWatch);
     }
 
     private void pass(long nanos) {
         var isOver = new AtomicBoolean();
-        agenda.after(nanos, () -> isOver.set(true));
+        events.after(nanos, () -> isOver.set(true));
         runUntil(isOver::get);
     }
 
     private void runUntil(BooleanSupplier isDone) {
-        agenda.runUntil(
+        events.runUntil(
                 isDone,
                 () -> timing == Timing.REAL || (timing == Timing.IN_STEP && !world.hurries()),
                 () -> nodes.forEach(Node::listen));
@@ -172,11 +172,11 @@ final class NodeRun implements ReplayableWorld, Node.Surroundings {
     /** Repeats the final requests until their answers settle the matter or the time is up. */
     private Verdict recover() {
         runUntil(clients::areIdle);
-        long begun = agenda.now();
+        long begun = events.now();
         Duration allowed = (workload.converges() ? TO_CONVERGE : TO_RECOVER)
                 .plus(program.latency().mean().multipliedBy(HOPS));
         for (int round = 1; ; round++) {
-            boolean isLast = agenda.now() - begun >= allowed.toNanos();
+            boolean isLast = events.now() - begun >= allowed.toNanos();
             List<Node> answered = clients.readFinally();
             runUntil(clients::areIdle);
             // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
@@ -280,17 +280,18 @@ final class NodeRun implements ReplayableWorld, Node.Surroundings {
                 : new Verdict.Invalid(text + ", less than --availability " + program.availability());
     }
 
-    private Verdict verdict(Breach breach) {
-        var lines = files.logs().getOrDefault(breach.node(), "").lines().toList();
+    private Verdict verdict(ProtocolViolation violation) {
+        var lines = files.logs().getOrDefault(violation.node(), "").lines().toList();
         String log = lines.subList(Math.max(0, lines.size() - LINES_OF_LOG), lines.size()).stream()
-                .map(line -> "\n  " + breach.node() + " logged: " + Breach.quote(line.replace("\t", "    ")))
+                .map(line ->
+                        "\n  " + violation.node() + " logged: " + ProtocolViolation.quote(line.replace("\t", "    ")))
                 .collect(Collectors.joining());
-        return new Verdict.Invalid(breach.getMessage() + log, Set.of(breach.kind()), List.of());
+        return new Verdict.Invalid(violation.getMessage() + log, Set.of(violation.kind()), List.of());
     }
 
     @Override
-    public Agenda agenda() {
-        return agenda;
+    public EventQueue events() {
+        return events;
     }
 
     @Override
@@ -316,13 +317,13 @@ final class NodeRun implements ReplayableWorld, Node.Surroundings {
     }
 
     @Override
-    public void send(Node node, Message message) {
+    public void send(Node node, NodeMessage message) {
         long spent = System.nanoTime() - begunAt;
-        long planned = Math.max(agenda.now(), plan.spec().time().toNanos());
+        long planned = Math.max(events.now(), plan.spec().time().toNanos());
         if (spent - world.patience().toNanos() > MAX_SLOWDOWN * planned
                 || (timing == Timing.VIRTUAL && spent > planned && isSearchOver.getAsBoolean())) {
             throw new TooSlow("the run was given up after " + spent / SECOND + " s, in which it reached second "
-                    + agenda.now() / SECOND + " with " + network.betweenNodes()
+                    + events.now() / SECOND + " with " + network.betweenNodes()
                     + " messages between nodes; look for messages that go round in a circle, or lower --rate");
         }
         network.send(node, message, clients::receive);

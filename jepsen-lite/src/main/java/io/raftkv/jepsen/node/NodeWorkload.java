@@ -17,10 +17,10 @@ interface NodeWorkload {
      */
     record Turn(int client, long number, RandomGenerator random) {}
 
-    Request next(Turn turn);
+    NodeRequest next(Turn turn);
 
     /** What a node is asked after all faults are healed. */
-    List<Request> finalRequests(String node);
+    List<NodeRequest> finalRequests(String node);
 
     Checker checker();
 

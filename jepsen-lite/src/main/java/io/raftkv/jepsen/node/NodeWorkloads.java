@@ -73,16 +73,16 @@ public final class NodeWorkloads {
 
     private static final class Echo implements NodeWorkload {
         @Override
-        public Request next(Turn turn) {
+        public NodeRequest next(Turn turn) {
             return echo("Please echo " + turn.number());
         }
 
-        private static Request echo(String text) {
-            return new Request("echo", null, text, Body.of("echo", "echo", text), answer -> answer.value("echo"));
+        private static NodeRequest echo(String text) {
+            return new NodeRequest("echo", null, text, Body.of("echo", "echo", text), answer -> answer.value("echo"));
         }
 
         @Override
-        public List<Request> finalRequests(String node) {
+        public List<NodeRequest> finalRequests(String node) {
             return List.of(echo("Goodbye, " + node));
         }
 
@@ -93,16 +93,16 @@ public final class NodeWorkloads {
     }
 
     private static final class UniqueIds implements NodeWorkload {
-        private static final Request GENERATE =
-                new Request("generate", null, null, Body.of("generate"), answer -> answer.value("id"));
+        private static final NodeRequest GENERATE =
+                new NodeRequest("generate", null, null, Body.of("generate"), answer -> answer.value("id"));
 
         @Override
-        public Request next(Turn turn) {
+        public NodeRequest next(Turn turn) {
             return GENERATE;
         }
 
         @Override
-        public List<Request> finalRequests(String node) {
+        public List<NodeRequest> finalRequests(String node) {
             return List.of(GENERATE);
         }
 
@@ -133,19 +133,19 @@ public final class NodeWorkloads {
 
         /** Reads get longer with each addition, so they become rarer in a long run. */
         @Override
-        public Request next(Turn turn) {
+        public NodeRequest next(Turn turn) {
             long age = turn.number() / 2_000;
             return turn.random().nextLong(2 + age * age) == 0
                     ? read("read", null)
-                    : Request.of("add", null, turn.number(), Body.of(type, element, turn.number()));
+                    : NodeRequest.of("add", null, turn.number(), Body.of(type, element, turn.number()));
         }
 
-        private Request read(String function, @Nullable String node) {
-            return new Request(function, node, null, Body.of("read"), answer -> answer.list(all));
+        private NodeRequest read(String function, @Nullable String node) {
+            return new NodeRequest(function, node, null, Body.of("read"), answer -> answer.list(all));
         }
 
         @Override
-        public List<Request> finalRequests(String node) {
+        public List<NodeRequest> finalRequests(String node) {
             return List.of(read("final-read", node));
         }
 
@@ -162,19 +162,19 @@ public final class NodeWorkloads {
 
     private record Counter(long leastDelta) implements NodeWorkload {
         @Override
-        public Request next(Turn turn) {
+        public NodeRequest next(Turn turn) {
             long delta = turn.random().nextLong(leastDelta, 5);
             return turn.random().nextBoolean()
                     ? read("read", null)
-                    : Request.of("add", null, delta, Body.of("add", "delta", delta));
+                    : NodeRequest.of("add", null, delta, Body.of("add", "delta", delta));
         }
 
-        private static Request read(String function, @Nullable String node) {
-            return new Request(function, node, null, Body.of("read"), answer -> answer.number("value"));
+        private static NodeRequest read(String function, @Nullable String node) {
+            return new NodeRequest(function, node, null, Body.of("read"), answer -> answer.number("value"));
         }
 
         @Override
-        public List<Request> finalRequests(String node) {
+        public List<NodeRequest> finalRequests(String node) {
             return List.of(read("final-read", node));
         }
 
@@ -199,7 +199,7 @@ public final class NodeWorkloads {
         }
 
         @Override
-        public Request next(Turn turn) {
+        public NodeRequest next(Turn turn) {
             long from = turn.random().nextLong(VALUES);
             long to = turn.random().nextLong(VALUES);
             int kind = turn.random().nextInt(5);
@@ -208,17 +208,18 @@ public final class NodeWorkloads {
             }
             long key = keys.toWrite(turn);
             return kind < 4
-                    ? Request.of("write", "" + key, to, Body.of("write", "key", key, "value", to))
-                    : Request.of(
+                    ? NodeRequest.of("write", "" + key, to, Body.of("write", "key", key, "value", to))
+                    : NodeRequest.of(
                             "cas", "" + key, List.of(from, to), Body.of("cas", "key", key, "from", from, "to", to));
         }
 
-        private static Request read(long key) {
-            return new Request("read", "" + key, null, Body.of("read", "key", key), answer -> answer.value("value"));
+        private static NodeRequest read(long key) {
+            return new NodeRequest(
+                    "read", "" + key, null, Body.of("read", "key", key), answer -> answer.value("value"));
         }
 
         @Override
-        public List<Request> finalRequests(String node) {
+        public List<NodeRequest> finalRequests(String node) {
             return keys.latest().stream().map(Registers::read).toList();
         }
 
@@ -247,7 +248,7 @@ public final class NodeWorkloads {
         }
 
         @Override
-        public Request next(Turn turn) {
+        public NodeRequest next(Turn turn) {
             var steps = new ArrayList<List<?>>();
             int length = turn.random().nextInt(maxLength) + 1;
             for (int i = 0; i < length; i++) {
@@ -263,8 +264,8 @@ public final class NodeWorkloads {
             return Arrays.asList("r", key, null);
         }
 
-        private static Request request(List<List<?>> steps) {
-            return new Request("txn", null, steps, Body.of("txn", "txn", steps), answer -> {
+        private static NodeRequest request(List<List<?>> steps) {
+            return new NodeRequest("txn", null, steps, Body.of("txn", "txn", steps), answer -> {
                 List<?> done = answer.list("txn");
                 if (done.size() != steps.size()
                         || !IntStream.range(0, steps.size()).allMatch(i -> isAnswerTo(steps.get(i), done.get(i)))) {
@@ -282,7 +283,7 @@ public final class NodeWorkloads {
         }
 
         @Override
-        public List<Request> finalRequests(String node) {
+        public List<NodeRequest> finalRequests(String node) {
             return keys.latest().stream()
                     .map(key -> request(List.of(read(key))))
                     .toList();

@@ -7,27 +7,27 @@ import java.util.Map;
 interface ClockControl {
 
     /** The environment variables with which a server must be started; called just before each start. */
-    Map<String, String> environment(Place server);
+    Map<String, String> environment(ServerLocation server);
 
     /** Called when the process of a server has just been started, with a correct clock. */
-    void started(Place server);
+    void started(ServerLocation server);
 
     /**
      * Makes a clock fast or slow, by the microseconds that it gains in a second; at minus a million it stands still.
      */
-    boolean drift(Place server, long partsPerMillion);
+    boolean drift(ServerLocation server, long partsPerMillion);
 
     /** Sets a clock forward or back. */
-    boolean jump(Place server, Duration by);
+    boolean jump(ServerLocation server, Duration by);
 
     /** Makes a clock run at its normal speed again. */
-    boolean heal(Place server);
+    boolean heal(ServerLocation server);
 
     /**
      * Describes what a clock really does now, for the report. Empty if the clock is correct, or does exactly what the
      * faults say.
      */
-    String reading(Place server);
+    String reading(ServerLocation server);
 
     /** Why clocks cannot be set; empty if they can. */
     String objection();

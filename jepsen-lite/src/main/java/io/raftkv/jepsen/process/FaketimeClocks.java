@@ -100,7 +100,7 @@ final class FaketimeClocks implements ClockControl {
 
     /** Resets the clock, because a process must not start with the setting of the previous one. */
     @Override
-    public Map<String, String> environment(Place server) {
+    public Map<String, String> environment(ServerLocation server) {
         set(server, Clock.startingAt(machine.getAsLong()));
         return Map.of(
                 "LD_PRELOAD",
@@ -115,33 +115,33 @@ final class FaketimeClocks implements ClockControl {
                 "1");
     }
 
-    private static Path file(Place server) {
+    private static Path file(ServerLocation server) {
         return server.directory().resolve("faketime");
     }
 
     @Override
-    public void started(Place server) {
+    public void started(ServerLocation server) {
         clocks.put(server.id(), clockOf(server).startedBefore(machine.getAsLong()));
     }
 
     @Override
-    public boolean drift(Place server, long partsPerMillion) {
+    public boolean drift(ServerLocation server, long partsPerMillion) {
         double rate = Math.max(SLOWEST, 1 + partsPerMillion / MILLION);
         return set(server, clockOf(server).withRate(rate, machine.getAsLong()));
     }
 
     @Override
-    public boolean jump(Place server, Duration by) {
+    public boolean jump(ServerLocation server, Duration by) {
         return set(server, clockOf(server).forward(Math.abs(by.toNanos() / NANOS_PER_SECOND)));
     }
 
     @Override
-    public boolean heal(Place server) {
+    public boolean heal(ServerLocation server) {
         return set(server, clockOf(server).withRate(1, machine.getAsLong()));
     }
 
     @Override
-    public String reading(Place server) {
+    public String reading(ServerLocation server) {
         Clock clock = clockOf(server);
         double ahead = clock.aheadAt(machine.getAsLong());
         if (clock.ahead == 0 && clock.rate == 1) {
@@ -161,11 +161,11 @@ final class FaketimeClocks implements ClockControl {
                 : "libfaketime is not installed: install it (Debian: apt-get install faketime), or use --clocks server";
     }
 
-    private Clock clockOf(Place server) {
+    private Clock clockOf(ServerLocation server) {
         return clocks.computeIfAbsent(server.id(), absent -> Clock.startingAt(machine.getAsLong()));
     }
 
-    private boolean set(Place server, Clock clock) {
+    private boolean set(ServerLocation server, Clock clock) {
         clocks.put(server.id(), clock);
         try {
             Path next = server.directory().resolve("faketime.next");

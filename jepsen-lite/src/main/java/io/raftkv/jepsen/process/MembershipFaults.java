@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * @param network knows their URLs
  * @param program that they run
  */
-record MembershipFaults(RealServers servers, Network network, Program program) {
+record MembershipFaults(RealServers servers, ProcessNetwork network, Program program) {
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipFaults.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);

@@ -13,7 +13,7 @@ import java.util.function.Function;
  * Gives each server its own Linux network namespace, all connected to one bridge. A packet filter cuts a link at its
  * end, so everything sent over it is lost, including TCP acknowledgements. This works with any program and needs root.
  */
-final class NamespaceNetwork implements Network {
+final class NamespaceNetwork implements ProcessNetwork {
 
     private static final String TABLE = "jepsen";
     private static final int TESTER = 254;
@@ -22,9 +22,9 @@ final class NamespaceNetwork implements Network {
     private final String prefix;
 
     private final String bridge;
-    private final List<Place> servers;
+    private final List<ServerLocation> servers;
 
-    private NamespaceNetwork(List<Place> servers, long number) {
+    private NamespaceNetwork(List<ServerLocation> servers, long number) {
         this.servers = servers;
         this.prefix = "10.213." + number % 250 + ".";
         this.bridge = "jl" + number % 100_000;
@@ -35,7 +35,7 @@ final class NamespaceNetwork implements Network {
      *
      * @throws HarnessException if this is not root on Linux, or a tool is missing
      */
-    static NamespaceNetwork create(List<Place> servers, TempDirectory temp) {
+    static NamespaceNetwork create(List<ServerLocation> servers, TempDirectory temp) {
         requireRoot();
         var network = new NamespaceNetwork(servers, ProcessHandle.current().pid());
         Shell.run("ip", "link", "add", network.bridge, "type", "bridge");
@@ -58,7 +58,7 @@ final class NamespaceNetwork implements Network {
         }
     }
 
-    private void add(Place server, TempDirectory temp) {
+    private void add(ServerLocation server, TempDirectory temp) {
         String name = namespace(server);
         String outside = bridge + "v" + server.id();
         Shell.run("ip", "netns", "add", name);
@@ -70,11 +70,11 @@ final class NamespaceNetwork implements Network {
         inside(server, "ip", "link", "set", "eth0", "up");
     }
 
-    private void inside(Place server, String... command) {
+    private void inside(ServerLocation server, String... command) {
         Shell.runWith("", commandInNamespace(server, command));
     }
 
-    private List<String> commandInNamespace(Place server, String... command) {
+    private List<String> commandInNamespace(ServerLocation server, String... command) {
         var all = new ArrayList<>(commandPrefix(server));
         all.addAll(List.of(command));
         return all;
@@ -84,44 +84,44 @@ final class NamespaceNetwork implements Network {
         return prefix + id;
     }
 
-    private String namespace(Place server) {
+    private String namespace(ServerLocation server) {
         return bridge + "-" + server.name();
     }
 
     @Override
-    public String host(Place server) {
+    public String host(ServerLocation server) {
         return hostOf(server.id());
     }
 
     @Override
-    public String peerUrl(Place server) {
+    public String peerUrl(ServerLocation server) {
         return "http://" + host(server) + ":" + server.peerPort();
     }
 
     /** All clients use the tester's own address. */
     @Override
-    public InetSocketAddress clientAddress(int client, Place server) {
+    public InetSocketAddress clientAddress(int client, ServerLocation server) {
         return testerAddress(server);
     }
 
     @Override
-    public InetSocketAddress testerAddress(Place server) {
+    public InetSocketAddress testerAddress(ServerLocation server) {
         return new InetSocketAddress(host(server), server.clientPort());
     }
 
     @Override
-    public List<String> commandPrefix(Place server) {
+    public List<String> commandPrefix(ServerLocation server) {
         return List.of("ip", "netns", "exec", namespace(server));
     }
 
     @Override
-    public List<String> jvmFlags(Place server) {
+    public List<String> jvmFlags(ServerLocation server) {
         return List.of();
     }
 
     @Override
     public void cut(Set<Link> links) {
-        for (Place server : servers) {
+        for (ServerLocation server : servers) {
             var unheard = links.stream()
                     .filter(link -> link.to() == server.id())
                     .map(link -> hostOf(link.from()))

@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Draws tests for servers as processes. There is time for few of them, so the workloads take turns.
+ * A test generator: draws tests for servers as processes. There is time for few of them, so the workloads take turns.
  *
  * @param workloads at least one
  * @param faults the names to choose from; a name may be several, joined by {@code +}

@@ -24,11 +24,11 @@ final class ProcessNemesis {
     private static final long STANDS_STILL = -1_000_000;
 
     private final RealServers servers;
-    private final Network network;
+    private final ProcessNetwork network;
     private final ClockControl clocks;
     private final SmallDisks disks;
     private final MembershipFaults members;
-    private final ServiceFaults service;
+    private final ProcessServiceFaults service;
     private final ScheduledExecutorService executor;
     private final Consumer<RuntimeException> onFailure;
     private final ActiveFaults active;
@@ -37,11 +37,11 @@ final class ProcessNemesis {
 
     ProcessNemesis(
             RealServers servers,
-            Network network,
+            ProcessNetwork network,
             ClockControl clocks,
             SmallDisks disks,
             MembershipFaults members,
-            ServiceFaults service,
+            ProcessServiceFaults service,
             ScheduledExecutorService executor,
             Consumer<RuntimeException> onFailure) {
         this.servers = servers;

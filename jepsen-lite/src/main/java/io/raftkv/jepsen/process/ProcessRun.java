@@ -55,12 +55,12 @@ final class ProcessRun implements World {
     private final Consumer<String> progress;
     private final TempDirectory temp;
     private final AtomicBoolean keepsLogs;
-    private final List<Place> places;
-    private final Network network;
+    private final List<ServerLocation> places;
+    private final ProcessNetwork network;
     private final RealServers servers;
     private final ProcessNemesis nemesis;
-    private final Recovery recovery;
-    private final MomentWatch moments;
+    private final ProcessRecovery recovery;
+    private final MomentPoller moments;
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("nemesis").daemon().factory());
     private final Workload workload;
@@ -82,15 +82,15 @@ final class ProcessRun implements World {
         this.workload = Workloads.create(spec.workload());
         boolean mayGrow = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.Members);
         this.places = options.program() instanceof Program.Running(var endpoints)
-                ? Place.of(endpoints, temp)
-                : Place.onLoopback(spec.nodes() + (mayGrow ? NEWCOMERS : 0), temp);
+                ? ServerLocation.of(endpoints, temp)
+                : ServerLocation.onLoopback(spec.nodes() + (mayGrow ? NEWCOMERS : 0), temp);
         this.network = networkOf(options);
         temp.atEnd(network::close);
         var clocks = clocksOf(options);
         var disks = disksOf(options.program());
         this.servers = new RealServers(options, network, clocks, places, spec.nodes(), workload.rootPassword());
         temp.atEnd(servers::close);
-        var service = new ServiceFaults(servers, network, executor);
+        var service = new ProcessServiceFaults(servers, network, executor);
         temp.atEnd(service::endBadClients);
         temp.atEnd(executor::shutdownNow);
         this.nemesis = new ProcessNemesis(
@@ -102,7 +102,7 @@ final class ProcessRun implements World {
                 service,
                 executor,
                 broken -> failedInjections.add("a fault failed after its injection: " + broken.getMessage()));
-        this.recovery = new Recovery(servers);
+        this.recovery = new ProcessRecovery(servers);
         this.moments = momentsOf(places);
         temp.atEnd(moments::close);
         this.begun = System.nanoTime();
@@ -115,7 +115,7 @@ final class ProcessRun implements World {
         if (!objection.isEmpty()) {
             throw new HarnessException(objection);
         }
-        Leftovers.removeAll(Path.of(System.getProperty("java.io.tmpdir")), progress);
+        StaleDirectories.removeAll(Path.of(System.getProperty("java.io.tmpdir")), progress);
         var keepsLogs = new AtomicBoolean(!onlyLogsOfViolation);
         var temp = TempDirectory.open();
         try {
@@ -154,7 +154,7 @@ final class ProcessRun implements World {
                 : "";
     }
 
-    private Network networkOf(ProcessOptions options) {
+    private ProcessNetwork networkOf(ProcessOptions options) {
         return switch (options.network()) {
             case PROXY -> new ProxyNetwork(options.program(), places, temp.path());
             case NAMESPACES -> NamespaceNetwork.create(places, temp);
@@ -172,12 +172,12 @@ final class ProcessRun implements World {
         };
     }
 
-    private MomentWatch momentsOf(List<Place> places) {
+    private MomentPoller momentsOf(List<ServerLocation> places) {
         var http = HttpClient.newHttpClient();
         temp.atEnd(http::shutdownNow);
-        return new MomentWatch(
+        return new MomentPoller(
                 places.stream()
-                        .map(place -> new Onlooker(network.testerAddress(place), http))
+                        .map(place -> new StatusProbe(network.testerAddress(place), http))
                         .toList(),
                 broken -> failedInjections.add("a fault could not wait for its moment: " + broken));
     }
@@ -214,7 +214,7 @@ final class ProcessRun implements World {
             progress.accept("starting " + servers.ids().size() + " servers");
             servers.startFounders();
         }
-        progress.accept("waiting for a leader, " + Recovery.LIMIT.toSeconds() + " s at most");
+        progress.accept("waiting for a leader, " + ProcessRecovery.LIMIT.toSeconds() + " s at most");
         Verdict start = recovery.awaitFirstLeader();
         if (start instanceof Verdict.Invalid(var explanation, var kinds, var events) && !servers.areOurs()) {
             throw new HarnessException(explanation);
@@ -264,8 +264,8 @@ final class ProcessRun implements World {
 
     @Override
     public void checkRecovery(List<Finding> findings) {
-        progress.accept(
-                "everything is healed; waiting until all members agree, " + Recovery.LIMIT.toSeconds() + " s at most");
+        progress.accept("everything is healed; waiting until all members agree, " + ProcessRecovery.LIMIT.toSeconds()
+                + " s at most");
         Verdict verdict = recovery.awaitAgreement();
         findings.add(new Finding("recovery", verdict instanceof Verdict.Valid ? afterFinalReads(verdict) : verdict));
         findings.add(new Finding("same state", recovery.sameState()));
@@ -312,12 +312,12 @@ final class ProcessRun implements World {
         var reader = client(
                 spec.clients(), servers.ids().stream().map(servers::place).toList());
         for (Attempt read : workload.finalReads()) {
-            long end = System.nanoTime() + Recovery.LIMIT.toNanos();
+            long end = System.nanoTime() + ProcessRecovery.LIMIT.toNanos();
             while (reader.attempt(read) != EventType.OK) {
-                Recovery.pause(BETWEEN_FINAL_READS);
+                ProcessRecovery.pause(BETWEEN_FINAL_READS);
                 if (System.nanoTime() > end) {
                     return new Verdict.Invalid("a final " + read.function() + " did not succeed within "
-                            + Recovery.LIMIT.toSeconds() + " s, with every server running");
+                            + ProcessRecovery.LIMIT.toSeconds() + " s, with every server running");
                 }
             }
         }
@@ -349,7 +349,7 @@ final class ProcessRun implements World {
         }
     }
 
-    private ClientThread client(int number, List<Place> asked) {
+    private ClientThread client(int number, List<ServerLocation> asked) {
         List<Store> stores = asked.stream()
                 .<Store>map(
                         place -> new GrpcStore(channel(number, place), ClientThread.TIMEOUT_NANOS, servers.program()))
@@ -363,7 +363,7 @@ final class ProcessRun implements World {
                 server -> servers.incarnation(asked.get(server).id()));
     }
 
-    private ManagedChannel channel(int client, Place place) {
+    private ManagedChannel channel(int client, ServerLocation place) {
         var address = network.clientAddress(client, place);
         ManagedChannel channel = NettyChannelBuilder.forAddress(address)
                 .usePlaintext()
@@ -386,7 +386,7 @@ final class ProcessRun implements World {
                                 clients.stream().mapToLong(ClientThread::began).sum()));
                 speak += TIME_TO_SPEAK.toNanos();
             }
-            Recovery.pause(Duration.ofNanos(Math.min(end, speak) - now));
+            ProcessRecovery.pause(Duration.ofNanos(Math.min(end, speak) - now));
         }
     }
 

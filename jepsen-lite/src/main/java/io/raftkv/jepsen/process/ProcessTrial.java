@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 public record ProcessTrial(Function<TestSpec, TestResult> world) {
 
-    private static final Duration QUICK_START = Recovery.LIMIT.dividedBy(4);
+    private static final Duration QUICK_START = ProcessRecovery.LIMIT.dividedBy(4);
 
     /** Runs tests with these servers, and keeps their output only after a violation. */
     public static ProcessTrial of(ProcessOptions options) {

@@ -24,19 +24,19 @@ import java.util.function.Function;
  * own hosts file, in which the name of a peer leads to the loopback address {@code 127.77.FROM.TO}, where the proxy for
  * this pair listens. The proxy thus knows both ends of a link, and the servers need not know about the proxy.
  */
-final class ProxyNetwork implements Network {
+final class ProxyNetwork implements ProcessNetwork {
 
     private static final int ALL_IS_LOST = 100;
 
     private final Proxy proxy = new Proxy();
     private final Path directory;
-    private final List<Place> servers;
+    private final List<ServerLocation> servers;
     private final Program program;
     private final Map<Link, Wire> wires = new HashMap<>();
     private final Map<Link, InetSocketAddress> ofClients = new HashMap<>();
 
     /** Creates the network between these servers, with its files in {@code directory}. */
-    ProxyNetwork(Program program, List<Place> servers, Path directory) {
+    ProxyNetwork(Program program, List<ServerLocation> servers, Path directory) {
         this.program = program;
         this.servers = servers;
         this.directory = directory;
@@ -44,13 +44,13 @@ final class ProxyNetwork implements Network {
             return;
         }
         requireManyLoopbackAddresses();
-        for (Place from : servers) {
-            for (Place to : servers) {
+        for (ServerLocation from : servers) {
+            for (ServerLocation to : servers) {
                 if (!from.equals(to)) {
                     var there = new Link(from.id(), to.id());
                     proxy.open(
                             new InetSocketAddress(address(hostFor(from, to)), to.peerPort()),
-                            new InetSocketAddress(address(Place.LOOPBACK), to.peerPort()),
+                            new InetSocketAddress(address(ServerLocation.LOOPBACK), to.peerPort()),
                             wire(there),
                             wire(new Link(to.id(), from.id())));
                 }
@@ -75,7 +75,7 @@ final class ProxyNetwork implements Network {
         }
     }
 
-    private static String hostFor(Place from, Place to) {
+    private static String hostFor(ServerLocation from, ServerLocation to) {
         return "127.77." + from.id() + "." + to.id();
     }
 
@@ -87,9 +87,9 @@ final class ProxyNetwork implements Network {
         }
     }
 
-    private void writeHosts(Place of) {
+    private void writeHosts(ServerLocation of) {
         var lines = new ArrayList<String>();
-        lines.add(Place.LOOPBACK + " localhost " + of.name());
+        lines.add(ServerLocation.LOOPBACK + " localhost " + of.name());
         servers.stream()
                 .filter(other -> !other.equals(of))
                 .forEach(other -> lines.add(hostFor(of, other) + " " + other.name()));
@@ -100,7 +100,7 @@ final class ProxyNetwork implements Network {
         }
     }
 
-    private Path hosts(Place of) {
+    private Path hosts(ServerLocation of) {
         return directory.resolve(of.name() + ".hosts");
     }
 
@@ -114,38 +114,38 @@ final class ProxyNetwork implements Network {
     }
 
     @Override
-    public String host(Place server) {
-        return Place.LOOPBACK;
+    public String host(ServerLocation server) {
+        return ServerLocation.LOOPBACK;
     }
 
     @Override
-    public String peerUrl(Place server) {
-        return "http://" + (isBetweenServers() ? server.name() : Place.LOOPBACK) + ":" + server.peerPort();
+    public String peerUrl(ServerLocation server) {
+        return "http://" + (isBetweenServers() ? server.name() : ServerLocation.LOOPBACK) + ":" + server.peerPort();
     }
 
     @Override
-    public InetSocketAddress clientAddress(int client, Place server) {
+    public InetSocketAddress clientAddress(int client, ServerLocation server) {
         return ofClients.computeIfAbsent(
                 new Link(-1 - client, server.id()),
                 link -> proxy.open(
-                        new InetSocketAddress(address(Place.LOOPBACK), 0),
+                        new InetSocketAddress(address(ServerLocation.LOOPBACK), 0),
                         testerAddress(server),
                         wire(link),
                         wire(new Link(link.to(), link.from()))));
     }
 
     @Override
-    public InetSocketAddress testerAddress(Place server) {
+    public InetSocketAddress testerAddress(ServerLocation server) {
         return new InetSocketAddress(address(server.host()), server.clientPort());
     }
 
     @Override
-    public List<String> commandPrefix(Place server) {
+    public List<String> commandPrefix(ServerLocation server) {
         return List.of();
     }
 
     @Override
-    public List<String> jvmFlags(Place server) {
+    public List<String> jvmFlags(ServerLocation server) {
         return List.of("-Djdk.net.hosts.file=" + hosts(server));
     }
 

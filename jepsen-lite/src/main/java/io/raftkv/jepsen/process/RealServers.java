@@ -34,11 +34,11 @@ final class RealServers implements Cluster, AutoCloseable {
     static final Duration CHANGE_PATIENCE = Duration.ofSeconds(5);
 
     private final ProcessOptions options;
-    private final Network network;
+    private final ProcessNetwork network;
     private final ClockControl clocks;
-    private final Map<Long, Place> places;
-    private final List<Place> founders;
-    private final Map<Long, ServerProcess> running = new TreeMap<>();
+    private final Map<Long, ServerLocation> places;
+    private final List<ServerLocation> founders;
+    private final Map<Long, TestedProcess> running = new TreeMap<>();
     private final Map<Long, Integer> incarnations = new ConcurrentHashMap<>();
     private final TreeSet<Long> paused = new TreeSet<>();
 
@@ -68,9 +68,9 @@ final class RealServers implements Cluster, AutoCloseable {
 
     RealServers(
             ProcessOptions options,
-            Network network,
+            ProcessNetwork network,
             ClockControl clocks,
-            List<Place> all,
+            List<ServerLocation> all,
             int founders,
             @Nullable String rootPassword) {
         this.options = options;
@@ -87,7 +87,7 @@ final class RealServers implements Cluster, AutoCloseable {
         this.operator = new KvClient(config.requestTimeout(CHANGE_PATIENCE));
     }
 
-    private static Endpoint endpoint(Network network, Place place) {
+    private static Endpoint endpoint(ProcessNetwork network, ServerLocation place) {
         var address = network.testerAddress(place);
         return new Endpoint(address.getHostString(), address.getPort());
     }
@@ -137,7 +137,7 @@ final class RealServers implements Cluster, AutoCloseable {
     }
 
     /** The place of a server that {@linkplain #exists exists}. */
-    Place place(long id) {
+    ServerLocation place(long id) {
         return Objects.requireNonNull(places.get(id));
     }
 
@@ -244,11 +244,11 @@ final class RealServers implements Cluster, AutoCloseable {
         TempDirectory.delete(place(id).data());
     }
 
-    private List<String> initialFlags(List<Place> members, String state) {
+    private List<String> initialFlags(List<ServerLocation> members, String state) {
         return List.of(initialCluster(members), "--initial-cluster-state=" + state);
     }
 
-    private String initialCluster(List<Place> members) {
+    private String initialCluster(List<ServerLocation> members) {
         return "--initial-cluster="
                 + String.join(
                         ",",
@@ -257,7 +257,7 @@ final class RealServers implements Cluster, AutoCloseable {
                                 .toList());
     }
 
-    private void start(Place place, List<String> membership) {
+    private void start(ServerLocation place, List<String> membership) {
         var command = new ArrayList<>(network.commandPrefix(place));
         var jvmFlags = new ArrayList<>(network.jvmFlags(place));
         // All servers of the run share one unpacked copy of RocksDB's library, which takes a quarter off the time of a
@@ -281,7 +281,7 @@ final class RealServers implements Cluster, AutoCloseable {
             throw new HarnessException("cannot make " + place.directory() + ": " + e, e);
         }
         incarnations.merge(place.id(), 1, Integer::sum);
-        running.put(place.id(), ServerProcess.start(command, clocks.environment(place), place.log()));
+        running.put(place.id(), TestedProcess.start(command, clocks.environment(place), place.log()));
         clocks.started(place);
     }
 
@@ -311,7 +311,7 @@ final class RealServers implements Cluster, AutoCloseable {
         }
     }
 
-    private ServerProcess process(long id) {
+    private TestedProcess process(long id) {
         return Objects.requireNonNull(running.get(id));
     }
 
@@ -351,7 +351,7 @@ final class RealServers implements Cluster, AutoCloseable {
         return !damaged.isEmpty();
     }
 
-    private static String lastLine(Place place) {
+    private static String lastLine(ServerLocation place) {
         try {
             var lines = Files.readAllLines(place.log());
             return lines.isEmpty() ? "nothing" : lines.getLast();

@@ -16,38 +16,38 @@ import java.util.Map;
  * @param network knows their addresses
  * @param http sends the requests
  */
-record ServerClocks(Program program, Network network, HttpClient http) implements ClockControl {
+record ServerClocks(Program program, ProcessNetwork network, HttpClient http) implements ClockControl {
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final int OK = 200;
 
     @Override
-    public Map<String, String> environment(Place server) {
+    public Map<String, String> environment(ServerLocation server) {
         return Map.of();
     }
 
     @Override
-    public void started(Place server) {
+    public void started(ServerLocation server) {
         // The server uses the machine's clock until a request changes that.
     }
 
     @Override
-    public boolean drift(Place server, long partsPerMillion) {
+    public boolean drift(ServerLocation server, long partsPerMillion) {
         return ask(server, "drift=" + partsPerMillion);
     }
 
     @Override
-    public boolean jump(Place server, Duration by) {
+    public boolean jump(ServerLocation server, Duration by) {
         return ask(server, "jump=" + by.toNanos());
     }
 
     @Override
-    public boolean heal(Place server) {
+    public boolean heal(ServerLocation server) {
         return ask(server, "heal");
     }
 
     @Override
-    public String reading(Place server) {
+    public String reading(ServerLocation server) {
         return "";
     }
 
@@ -59,7 +59,7 @@ record ServerClocks(Program program, Network network, HttpClient http) implement
     }
 
     /** Sends a request. A server that does not answer is down or paused and has no running clock. */
-    private boolean ask(Place server, String query) {
+    private boolean ask(ServerLocation server, String query) {
         var address = network.testerAddress(server);
         var request = HttpRequest.newBuilder(URI.create(
                         "http://" + address.getHostString() + ":" + address.getPort() + ClockPage.PATH + "?" + query))

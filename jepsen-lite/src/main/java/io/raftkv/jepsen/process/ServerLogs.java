@@ -34,8 +34,8 @@ final class ServerLogs {
     private ServerLogs() {}
 
     /** Checks that no server has logged an exception of the JDK as an error, a lack of memory, or a bug. */
-    static Verdict withoutExceptions(List<Place> places) {
-        for (Place place : places) {
+    static Verdict withoutExceptions(List<ServerLocation> places) {
+        for (ServerLocation place : places) {
             if (Files.exists(place.log())) {
                 try (var log = Files.newBufferedReader(place.log(), StandardCharsets.ISO_8859_1)) {
                     var found = firstException("S" + place.id(), log);

@@ -33,9 +33,9 @@ final class SmallDisks {
     private static final String KIND = "tmpfs";
     private static final String NAME = "jepsen-lite";
 
-    private final List<Place> places;
+    private final List<ServerLocation> places;
 
-    private SmallDisks(List<Place> places) {
+    private SmallDisks(List<ServerLocation> places) {
         this.places = List.copyOf(places);
     }
 
@@ -59,8 +59,8 @@ final class SmallDisks {
      *
      * @throws HarnessException if the system refuses, as it does to root in most containers
      */
-    static SmallDisks make(List<Place> places, TempDirectory temp) {
-        for (Place place : places) {
+    static SmallDisks make(List<ServerLocation> places, TempDirectory temp) {
+        for (ServerLocation place : places) {
             try {
                 Files.createDirectories(place.directory());
             } catch (IOException e) {
@@ -94,7 +94,7 @@ final class SmallDisks {
      * @param roomBytes not negative
      * @throws HarnessException if the disk does not become full
      */
-    void fill(Place place, long roomBytes) {
+    void fill(ServerLocation place, long roomBytes) {
         long left = RESERVE_BYTES + roomBytes;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             long used = used(place);
@@ -112,7 +112,7 @@ final class SmallDisks {
     }
 
     /** Gives a disk room again. */
-    void heal(Place place) {
+    void heal(ServerLocation place) {
         if (places.contains(place)) {
             resize(place, SIZE_BYTES);
         }
@@ -123,12 +123,12 @@ final class SmallDisks {
         places.forEach(this::heal);
     }
 
-    private static void resize(Place place, long bytes) {
+    private static void resize(ServerLocation place, long bytes) {
         long pages = bytes / PAGE_BYTES;
         Shell.run("mount", "-o", "remount,size=" + pages * PAGE_BYTES, path(place));
     }
 
-    private static long used(Place place) {
+    private static long used(ServerLocation place) {
         try {
             FileStore disk = disk(place);
             return disk.getTotalSpace() - disk.getUnallocatedSpace();
@@ -137,7 +137,7 @@ final class SmallDisks {
         }
     }
 
-    private static long usable(Place place) {
+    private static long usable(ServerLocation place) {
         try {
             return disk(place).getUsableSpace();
         } catch (IOException e) {
@@ -146,7 +146,7 @@ final class SmallDisks {
     }
 
     /** Never selects a file system of the machine. */
-    private static FileStore disk(Place place) throws IOException {
+    private static FileStore disk(ServerLocation place) throws IOException {
         FileStore disk = Files.getFileStore(place.directory());
         if (!isSmallDisk(disk)) {
             throw new HarnessException(
@@ -159,11 +159,11 @@ final class SmallDisks {
         return disk.type().equals(KIND) && disk.name().equals(NAME);
     }
 
-    private static HarnessException unreadable(Place place, IOException e) {
+    private static HarnessException unreadable(ServerLocation place, IOException e) {
         return new HarnessException("cannot read the free space on the disk of " + place.name() + ": " + e, e);
     }
 
-    private static String path(Place place) {
+    private static String path(ServerLocation place) {
         return place.directory().toString();
     }
 }

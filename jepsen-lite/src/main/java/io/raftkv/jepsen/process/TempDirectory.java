@@ -20,7 +20,7 @@ public final class TempDirectory implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TempDirectory.class);
 
-    /** The prefix of the directory's name, before the process id of the tester; see {@link Leftovers}. */
+    /** The prefix of the directory's name, before the process id of the tester; see {@link StaleDirectories}. */
     static final String PREFIX = "jepsen-lite-";
 
     private final Path directory;

@@ -17,11 +17,11 @@ final class Enlargement {
     private static final double TOP = 26;
     private static final double CHARACTER_WIDTH = 7;
 
-    private final Run run;
+    private final PlottedRun run;
     private final FaultyRegion region;
-    private final List<Call> shown;
+    private final List<PlottedOperation> shown;
 
-    Enlargement(Run run, FaultyRegion region) {
+    Enlargement(PlottedRun run, FaultyRegion region) {
         this.run = run;
         this.region = region;
         this.shown = region.nearest(MAX_OPERATIONS);
@@ -32,9 +32,9 @@ final class Enlargement {
         List<Integer> processes = Stream.concat(
                         shown.stream()
                                 .filter(region::contains)
-                                .map(Call::process)
+                                .map(PlottedOperation::process)
                                 .sorted(),
-                        shown.stream().map(Call::process).sorted())
+                        shown.stream().map(PlottedOperation::process).sorted())
                 .distinct()
                 .toList();
         List<Integer> rows = shown.stream()
@@ -57,12 +57,12 @@ final class Enlargement {
             Svg.line(html, "grid", LEFT - 4, y, width, y);
             Svg.text(html, "tick end", LEFT - 8, y + 4, time(rows.get(row)));
         }
-        for (Call call : shown) {
+        for (PlottedOperation call : shown) {
             double x = LEFT + processes.indexOf(call.process()) * columnWidth + 4;
             double y = TOP + rows.indexOf(call.begunAt()) * ROW_HEIGHT;
             double bottom = TOP + rows.indexOf(call.endedAt()) * ROW_HEIGHT;
             String label =
-                    (region.contains(call) ? "⚠ " : "") + Outcomes.symbol(call.outcome()) + " " + Words.call(call);
+                    (region.contains(call) ? "⚠ " : "") + Outcomes.symbol(call.outcome()) + " " + ValueText.call(call);
             Svg.rectangle(
                     html,
                     Outcomes.style(call, region),
@@ -70,8 +70,8 @@ final class Enlargement {
                     y + 1,
                     columnWidth - 8,
                     bottom - y - 2,
-                    Words.shortened(label, 200));
-            Svg.text(html, "call-label", x + 6, (y + bottom) / 2 + 4, Words.shortened(label, (int)
+                    ValueText.shortened(label, 200));
+            Svg.text(html, "call-label", x + 6, (y + bottom) / 2 + 4, ValueText.shortened(label, (int)
                     ((columnWidth - 14) / CHARACTER_WIDTH)));
         }
         Svg.close(html);
@@ -99,20 +99,20 @@ final class Enlargement {
                 Column.text("outcome"),
                 Column.text("error"),
                 Column.text("blame"));
-        for (Call call : shown) {
+        for (PlottedOperation call : shown) {
             var completion = call.operation().completion();
             String error = completion == null || completion.error() == null ? "" : completion.error();
             html.open("tr", "class", region.contains(call) ? "at-fault" : "");
             html.element("td", run.momentText(call.from()), "class", "number");
             html.element("td", call.hasEnded() ? run.momentText(call.to()) : "never", "class", "number");
             html.element("td", String.valueOf(call.process()), "class", "number");
-            html.element("td", Words.shortened(Words.call(call), 400), "class", "code");
+            html.element("td", ValueText.shortened(ValueText.call(call), 400), "class", "code");
             html.element(
                     "td",
                     Outcomes.symbol(call.outcome()) + " " + call.outcome().text(),
                     "class",
                     call.outcome().text());
-            html.element("td", Words.shortened(error, 400));
+            html.element("td", ValueText.shortened(error, 400));
             html.element("td", region.contains(call) ? "⚠ at fault" : "");
             html.close();
         }

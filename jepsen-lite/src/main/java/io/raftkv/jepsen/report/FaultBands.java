@@ -14,22 +14,22 @@ final class FaultBands {
     private static final int MAX_LABEL_CHARACTERS = 40;
 
     /** The bar of a fault from {@code left} to {@code right}. The label begins in it and may extend beyond it. */
-    private record Bar(Fault fault, int row, double left, double right, double labelLeft) {}
+    private record Bar(FaultInterval fault, int row, double left, double right, double labelLeft) {}
 
     private final List<Bar> bars = new ArrayList<>();
-    private final List<Fault> beyondRows = new ArrayList<>();
+    private final List<FaultInterval> beyondRows = new ArrayList<>();
     private final List<Double> rowEnds = new ArrayList<>();
 
     /** Places the labels of the faults in the visible time, each in the first row where it covers no other. */
-    FaultBands(List<Fault> faults, TimeAxis axis) {
-        for (Fault fault : faults) {
+    FaultBands(List<FaultInterval> faults, TimeAxis axis) {
+        for (FaultInterval fault : faults) {
             if (fault.overlaps(axis.from(), axis.to())) {
                 place(fault, axis);
             }
         }
     }
 
-    private void place(Fault fault, TimeAxis axis) {
+    private void place(FaultInterval fault, TimeAxis axis) {
         double left = axis.x(fault.from());
         double right = Math.max(axis.x(fault.to()), left + MIN_BAR_WIDTH);
         double labelWidth = label(fault).codePoints().count() * CHARACTER_WIDTH + 6;
@@ -47,8 +47,8 @@ final class FaultBands {
         beyondRows.add(fault);
     }
 
-    private static String label(Fault fault) {
-        return Words.shortened(fault.label(), MAX_LABEL_CHARACTERS);
+    private static String label(FaultInterval fault) {
+        return ValueText.shortened(fault.label(), MAX_LABEL_CHARACTERS);
     }
 
     /** The height of the bars above the data area. */
@@ -63,7 +63,7 @@ final class FaultBands {
 
     /** Draws the bars above {@code top}, and the bands from there to {@code bottom}. */
     void draw(Markup html, TimeAxis axis, double top, double bottom) {
-        for (Fault fault : beyondRows) {
+        for (FaultInterval fault : beyondRows) {
             band(html, fault, axis.x(fault.from()), axis.x(fault.to()), top, bottom);
         }
         for (Bar bar : bars) {
@@ -81,7 +81,7 @@ final class FaultBands {
         }
     }
 
-    private static void band(Markup html, Fault fault, double left, double right, double top, double bottom) {
+    private static void band(Markup html, FaultInterval fault, double left, double right, double top, double bottom) {
         if (!fault.isMoment()) {
             Svg.rectangle(html, "fault-band", left, top, right - left, bottom - top);
             Svg.line(html, "fault-edge", right, top, right, bottom);

@@ -31,12 +31,12 @@ final class FaultNotes {
 
     private record Open(Note note, long from) {}
 
-    private final List<Fault> faults = new ArrayList<>();
+    private final List<FaultInterval> faults = new ArrayList<>();
     private final List<Open> open = new ArrayList<>();
 
     private FaultNotes() {}
 
-    static List<Fault> faults(List<Event> events, long[] times, long end) {
+    static List<FaultInterval> faults(List<Event> events, long[] times, long end) {
         var notes = new FaultNotes();
         for (int at = 0; at < times.length; at++) {
             if (events.get(at).isNemesis()) {
@@ -44,7 +44,7 @@ final class FaultNotes {
             }
         }
         List.copyOf(notes.open).forEach(fault -> notes.end(fault, end));
-        notes.faults.sort(Comparator.comparingLong(Fault::from));
+        notes.faults.sort(Comparator.comparingLong(FaultInterval::from));
         return List.copyOf(notes.faults);
     }
 
@@ -54,9 +54,9 @@ final class FaultNotes {
             case END -> end(note, time);
             case EVERYTHING_HEALED -> {
                 List.copyOf(open).forEach(fault -> end(fault, time));
-                faults.add(new Fault(note.name(), note.target(), time, time));
+                faults.add(new FaultInterval(note.name(), note.target(), time, time));
             }
-            case MOMENT -> faults.add(new Fault(note.name(), note.target(), time, time));
+            case MOMENT -> faults.add(new FaultInterval(note.name(), note.target(), time, time));
         }
     }
 
@@ -91,13 +91,13 @@ final class FaultNotes {
         }
         boolean known = faults.stream().anyMatch(fault -> fault.name().equals(note.name()));
         if (!known) {
-            faults.add(new Fault(note.name(), note.target(), 0, time));
+            faults.add(new FaultInterval(note.name(), note.target(), 0, time));
         }
     }
 
     private void end(Open fault, long time) {
         open.remove(fault);
-        faults.add(new Fault(fault.note().name(), fault.note().target(), fault.from(), time));
+        faults.add(new FaultInterval(fault.note().name(), fault.note().target(), fault.from(), time));
     }
 
     private static boolean isSame(Note one, Note other) {
@@ -109,13 +109,13 @@ final class FaultNotes {
             case Map<?, ?> map -> read(event.function(), map);
             case List<?> list
             when !list.isEmpty() ->
-                read(event.function(), Words.value(list.getFirst()), texts(list.subList(1, list.size())));
+                read(event.function(), ValueText.value(list.getFirst()), texts(list.subList(1, list.size())));
             case String text -> {
                 String[] words = text.strip().split("[\\s:,]+", 2);
                 yield read(event.function(), words[0], words.length > 1 ? words[1] : "");
             }
             case null -> read(event.function(), "", "");
-            default -> read(event.function(), "", Words.value(event.value()));
+            default -> read(event.function(), "", ValueText.value(event.value()));
         };
     }
 
@@ -169,10 +169,10 @@ final class FaultNotes {
     }
 
     private static String text(@Nullable Object value) {
-        return value instanceof List<?> list ? texts(list) : value == null ? "" : Words.value(value);
+        return value instanceof List<?> list ? texts(list) : value == null ? "" : ValueText.value(value);
     }
 
     private static String texts(List<?> values) {
-        return values.stream().filter(Objects::nonNull).map(Words::value).collect(Collectors.joining(", "));
+        return values.stream().filter(Objects::nonNull).map(ValueText::value).collect(Collectors.joining(", "));
     }
 }

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 final class FaultyRegion {
 
     /** A candidate for the drawing. A lower rank, and then a shorter distance in events, explains more. */
-    private record Candidate(Call call, int rank, int distance) {}
+    private record Candidate(PlottedOperation call, int rank, int distance) {}
 
-    private final Run run;
-    private final List<Call> atFault = new ArrayList<>();
+    private final PlottedRun run;
+    private final List<PlottedOperation> atFault = new ArrayList<>();
     private final Set<Integer> atFaultBegunAt = new HashSet<>();
 
-    FaultyRegion(Run run, List<Integer> eventsAtFault) {
+    FaultyRegion(PlottedRun run, List<Integer> eventsAtFault) {
         this.run = run;
         var events = new HashSet<>(eventsAtFault);
-        for (Call call : run.calls()) {
+        for (PlottedOperation call : run.calls()) {
             if (events.contains(call.begunAt()) || (call.hasEnded() && events.contains(call.endedAt()))) {
                 atFault.add(call);
                 atFaultBegunAt.add(call.begunAt());
@@ -33,16 +33,16 @@ final class FaultyRegion {
         return atFault.isEmpty();
     }
 
-    boolean contains(Call call) {
+    boolean contains(PlottedOperation call) {
         return atFaultBegunAt.contains(call.begunAt());
     }
 
     long from() {
-        return atFault.stream().mapToLong(Call::from).min().orElse(0);
+        return atFault.stream().mapToLong(PlottedOperation::from).min().orElse(0);
     }
 
     long to() {
-        return atFault.stream().mapToLong(Call::to).max().orElse(0);
+        return atFault.stream().mapToLong(PlottedOperation::to).max().orElse(0);
     }
 
     /**
@@ -50,8 +50,8 @@ final class FaultyRegion {
      * violation if these fit, and otherwise the last of them, where the violation became visible. If no operation
      * proves it, they are the last ones of the run, because a run ends when something is found broken.
      */
-    List<Call> row(int limit) {
-        List<Call> calls = run.calls();
+    List<PlottedOperation> row(int limit) {
+        List<PlottedOperation> calls = run.calls();
         if (calls.size() <= limit) {
             return calls;
         }
@@ -72,7 +72,7 @@ final class FaultyRegion {
      * Up to {@code limit} operations that explain the violation, in the order of invocation: first those that prove it,
      * then those on the same keys, then all others, the nearest first.
      */
-    List<Call> nearest(int limit) {
+    List<PlottedOperation> nearest(int limit) {
         Set<@Nullable String> keys = new HashSet<>();
         atFault.forEach(call -> keys.add(call.operation().invocation().key()));
         int[] places = atFault.stream()
@@ -88,11 +88,11 @@ final class FaultyRegion {
                 .sorted(Comparator.comparingInt(Candidate::rank).thenComparingInt(Candidate::distance))
                 .limit(limit)
                 .map(Candidate::call)
-                .sorted(Comparator.comparingInt(Call::begunAt))
+                .sorted(Comparator.comparingInt(PlottedOperation::begunAt))
                 .toList();
     }
 
-    private static int distance(Call call, int[] places) {
+    private static int distance(PlottedOperation call, int[] places) {
         return IntStream.of(places)
                 .map(place -> Math.max(0, Math.max(call.begunAt() - place, place - call.endedAt())))
                 .min()

@@ -28,12 +28,12 @@ public final class HtmlReport {
     private static final String SERVERS_PAGE = "servers.html";
 
     private final ReportInput input;
-    private final Run run;
+    private final PlottedRun run;
     private final Markup html = new Markup();
 
     private HtmlReport(ReportInput input) {
         this.input = input;
-        this.run = Run.of(input.history());
+        this.run = PlottedRun.of(input.history());
     }
 
     /**
@@ -153,13 +153,14 @@ public final class HtmlReport {
         int checkers = input.findings().size();
         long invalid = count(Conclusion.VIOLATION);
         return switch (input.verdict()) {
-            case VIOLATION -> invalid + " of " + Words.count(checkers, "checker", "checkers") + " found a violation";
+            case VIOLATION ->
+                invalid + " of " + ValueText.count(checkers, "checker", "checkers") + " found a violation";
             case GOOD ->
                 checkers == 1 ? "the checker found no violation" : "all " + checkers + " checkers found no violation";
             case UNKNOWN ->
                 checkers == 0
                         ? "nothing was checked"
-                        : count(Conclusion.UNKNOWN) + " of " + Words.count(checkers, "checker", "checkers")
+                        : count(Conclusion.UNKNOWN) + " of " + ValueText.count(checkers, "checker", "checkers")
                                 + " could not decide";
         };
     }
@@ -253,7 +254,7 @@ public final class HtmlReport {
             int withoutLabel = new FaultBands(run.faults(), new TimeAxis(0, run.end(), Svg.PLOT_LEFT, Svg.PLOT_RIGHT))
                     .withoutLabel();
             if (withoutLabel > 0) {
-                html.text(" " + Words.count(withoutLabel, "fault has", "faults have")
+                html.text(" " + ValueText.count(withoutLabel, "fault has", "faults have")
                         + " no label for want of room; the table of faults has them all.");
             }
         }
@@ -351,7 +352,7 @@ public final class HtmlReport {
         input.logs().forEach((name, log) -> {
             List<String> lines = log.lines().toList();
             String end = lines.subList(Math.max(0, lines.size() - LINES_OF_LOG), lines.size()).stream()
-                    .map(line -> Words.shortened(line, LONGEST_LINE_OF_LOG))
+                    .map(line -> ValueText.shortened(line, LONGEST_LINE_OF_LOG))
                     .collect(Collectors.joining("\n"));
             html.open("details")
                     .element("summary", name + ": the end of its standard error")

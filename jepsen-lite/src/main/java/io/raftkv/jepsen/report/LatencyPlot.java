@@ -11,21 +11,21 @@ final class LatencyPlot {
     /** Shorter latencies, which are possible in a simulation, are drawn with this value. */
     private static final long MIN_NANOS = 1_000;
 
-    private final Run run;
+    private final PlottedRun run;
     private final TimeAxis axis;
     private final double top;
     private final double bottom;
     private final int lowestDecade;
     private final int highestDecade;
 
-    LatencyPlot(Run run) {
+    LatencyPlot(PlottedRun run) {
         this.run = run;
         this.axis = new TimeAxis(0, run.end(), Svg.PLOT_LEFT, Svg.PLOT_RIGHT);
         this.top = new FaultBands(run.faults(), axis).height() + 8;
         this.bottom = top + HEIGHT;
         double lowest = Double.MAX_VALUE;
         double highest = 0;
-        for (Call call : run.calls()) {
+        for (PlottedOperation call : run.calls()) {
             if (call.hasEnded()) {
                 lowest = Math.min(lowest, latency(call));
                 highest = Math.max(highest, latency(call));
@@ -46,7 +46,7 @@ final class LatencyPlot {
         for (int decade = lowestDecade; decade <= highestDecade; decade++) {
             double y = y(Math.pow(10, decade));
             Svg.line(html, "grid", axis.left(), y, axis.right(), y);
-            Svg.text(html, "tick end", axis.left() - 6, y + 4, Words.duration((long) Math.pow(10, decade)));
+            Svg.text(html, "tick end", axis.left() - 6, y + 4, ValueText.duration((long) Math.pow(10, decade)));
         }
         new FaultBands(run.faults(), axis).draw(html, axis, top, bottom);
         Svg.path(html, "dots ok", marks(EventType.OK, "h0"));
@@ -62,7 +62,7 @@ final class LatencyPlot {
     private StringBuilder marks(EventType outcome, String mark) {
         var taken = new BitSet();
         var path = new StringBuilder();
-        for (Call call : run.calls()) {
+        for (PlottedOperation call : run.calls()) {
             if (call.hasEnded() && call.outcome() == outcome) {
                 long x = Math.round(axis.x(call.from()));
                 long y = Math.round(y(latency(call)));
@@ -81,7 +81,7 @@ final class LatencyPlot {
         return bottom - share * HEIGHT;
     }
 
-    private static double latency(Call call) {
+    private static double latency(PlottedOperation call) {
         return Math.max(MIN_NANOS, call.to() - call.from());
     }
 }

@@ -86,10 +86,10 @@ public record MessageDiagram(List<MessageRow> rows, String caption, LongFunction
         long others = skipped.size() - routine;
         var texts = new ArrayList<String>();
         if (routine > 0) {
-            texts.add(Words.count(routine, "heartbeat or answer", "heartbeats and answers") + " without news");
+            texts.add(ValueText.count(routine, "heartbeat or answer", "heartbeats and answers") + " without news");
         }
         if (others > 0) {
-            texts.add(Words.count(others, "other message", "other messages"));
+            texts.add(ValueText.count(others, "other message", "other messages"));
         }
         selected.add(new MessageRow.LeftOut(skipped.getFirst().time(), "⋮ not shown: " + String.join(", ", texts)));
         skipped.clear();

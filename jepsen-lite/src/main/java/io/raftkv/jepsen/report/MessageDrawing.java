@@ -104,7 +104,7 @@ final class MessageDrawing {
             case MessageRow.Note note -> {}
             case MessageRow.LeftOut leftOut -> {}
         }
-        Svg.text(html, textStyle(row), textLeft, baseline, Words.shortened(diagram.text(row), (int)
+        Svg.text(html, textStyle(row), textLeft, baseline, ValueText.shortened(diagram.text(row), (int)
                 ((Svg.WIDTH - textLeft) / CHARACTER_WIDTH)));
     }
 

@@ -16,7 +16,7 @@ final class Outcomes {
     }
 
     /** The style for the bar or box of an operation. */
-    static String style(Call call, FaultyRegion region) {
+    static String style(PlottedOperation call, FaultyRegion region) {
         return "call " + call.outcome().text() + (region.contains(call) ? " at-fault" : "");
     }
 

@@ -20,15 +20,15 @@ import java.util.stream.Collectors;
 record Phase(long from, long to, String faults, long operations, long ok, long longestGapNanos) {
 
     /** Divides a run at every start and end of a fault. */
-    static List<Phase> of(Run run) {
+    static List<Phase> of(PlottedRun run) {
         var cuts = new TreeSet<Long>(List.of(0L, run.end()));
-        for (Fault fault : run.faults()) {
+        for (FaultInterval fault : run.faults()) {
             cuts.add(fault.from());
             cuts.add(fault.to());
         }
         long[] successes = run.calls().stream()
                 .filter(call -> call.outcome() == EventType.OK)
-                .mapToLong(Call::to)
+                .mapToLong(PlottedOperation::to)
                 .sorted()
                 .toArray();
         var times = List.copyOf(cuts);
@@ -39,12 +39,12 @@ record Phase(long from, long to, String faults, long operations, long ok, long l
         return phases;
     }
 
-    private static Phase between(long from, long to, Run run, long[] successes) {
+    private static Phase between(long from, long to, PlottedRun run, long[] successes) {
         String faults = run.faults().stream()
                 .filter(fault -> !fault.isMoment() && fault.overlaps(from, to))
-                .map(Fault::label)
+                .map(FaultInterval::label)
                 .collect(Collectors.joining("; "));
-        List<Call> begun = run.calls().stream()
+        List<PlottedOperation> begun = run.calls().stream()
                 .filter(call -> call.from() >= from && (call.from() < to || to == run.end()))
                 .toList();
         long ok = begun.stream().filter(call -> call.outcome() == EventType.OK).count();

@@ -13,10 +13,10 @@ final class RatePlot {
 
     private static final int MAX_PARTS = 160;
 
-    private final Run run;
+    private final PlottedRun run;
     private final int parts;
 
-    RatePlot(Run run) {
+    RatePlot(PlottedRun run) {
         this.run = run;
         this.parts = Math.clamp(run.calls().size() / OPERATIONS_PER_PART, 1, MAX_PARTS);
     }
@@ -33,14 +33,14 @@ final class RatePlot {
         double step = roundStep(highest);
         double ceiling = Math.max(step, Math.ceil(highest / step) * step);
 
-        String description = "At most " + Words.number(max(ok)) + " ok, " + Words.number(max(fail)) + " fail and "
-                + Words.number(max(info)) + " info per second. The table of phases has the figures.";
+        String description = "At most " + ValueText.number(max(ok)) + " ok, " + ValueText.number(max(fail))
+                + " fail and " + ValueText.number(max(info)) + " info per second. The table of phases has the figures.";
         Svg.open(html, Svg.WIDTH, bottom + 24, "Operations per second over time", description);
         Svg.timeGrid(html, axis, run, top, bottom);
         for (double rate = 0; rate <= ceiling + step / 2; rate += step) {
             double y = bottom - rate / ceiling * HEIGHT;
             Svg.line(html, "grid", axis.left(), y, axis.right(), y);
-            Svg.text(html, "tick end", axis.left() - 6, y + 4, Words.number(rate) + " /s");
+            Svg.text(html, "tick end", axis.left() - 6, y + 4, ValueText.number(rate) + " /s");
         }
         bands.draw(html, axis, top, bottom);
         Svg.path(html, "rate info", steps(info, axis, bottom, ceiling));
@@ -51,13 +51,13 @@ final class RatePlot {
 
     /** Describes an interval for the caption. */
     String resolution() {
-        return Words.duration(run.end() / parts);
+        return ValueText.duration(run.end() / parts);
     }
 
     private double[] rates(EventType outcome) {
         double[] rates = new double[parts];
         double partSeconds = Math.max(1, run.end()) / 1e9 / parts;
-        for (Call call : run.calls()) {
+        for (PlottedOperation call : run.calls()) {
             if (call.hasEnded() && call.outcome() == outcome) {
                 int part = (int) Math.min(parts - 1, (double) call.to() / Math.max(1, run.end()) * parts);
                 rates[part] += 1 / partSeconds;

@@ -67,7 +67,7 @@ public final class ReportIndex {
     private static void table(Markup html, List<Entry> entries) {
         Tables.open(
                 html,
-                Words.count(entries.size(), "report", "reports"),
+                ValueText.count(entries.size(), "report", "reports"),
                 Column.text("verdict"),
                 Column.text("report"),
                 Column.text("directory"),

@@ -6,7 +6,7 @@ import io.raftkv.raft.sim.Trace;
 import java.util.List;
 import java.util.Map;
 
-/** Returns what the servers did during a part of a run. This may repeat the run. */
+/** The trace of a run: returns what the servers did during a part of a run. This may repeat the run. */
 @FunctionalInterface
 public interface Retelling {
 

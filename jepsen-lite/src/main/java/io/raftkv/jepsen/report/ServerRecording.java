@@ -61,10 +61,12 @@ public final class ServerRecording {
     private static String text(Event event) {
         String operation = event.function()
                 + (event.key() == null ? "" : " " + event.key())
-                + (event.value() == null && event.type() == EventType.INVOKE ? "" : " " + Words.value(event.value()));
+                + (event.value() == null && event.type() == EventType.INVOKE
+                        ? ""
+                        : " " + ValueText.value(event.value()));
         String phase = event.type() == EventType.INVOKE
                 ? "begins"
                 : "ends with " + event.type().text();
-        return "Client process " + event.process() + " " + phase + ": " + Words.shortened(operation, 200);
+        return "Client process " + event.process() + " " + phase + ": " + ValueText.shortened(operation, 200);
     }
 }

@@ -49,7 +49,8 @@ final class StoreMistake {
         var columns = Stream.concat(
                 Stream.of(Column.number("from revision")),
                 key.members().stream().map(Column::text));
-        Tables.open(html, "Versions of " + Words.value(key.key()) + " on each member", columns.toArray(Column[]::new));
+        Tables.open(
+                html, "Versions of " + ValueText.value(key.key()) + " on each member", columns.toArray(Column[]::new));
         key.versions().forEach((revision, row) -> {
             boolean differs = row.stream()
                             .filter(version -> !version.equals(KeyVersions.UNREADABLE))
@@ -58,7 +59,7 @@ final class StoreMistake {
                     > 1;
             html.open("tr", "class", differs ? "at-fault" : "same");
             html.element("th", revision + (differs ? " ⚠" : ""), "scope", "row");
-            row.forEach(version -> html.element("td", Words.shortened(version, 200)));
+            row.forEach(version -> html.element("td", ValueText.shortened(version, 200)));
             html.close();
         });
         Tables.close(html);

@@ -91,7 +91,7 @@ final class Svg {
     }
 
     /** Vertical lines from {@code top} to {@code bottom}, with their times below. */
-    static void timeGrid(Markup html, TimeAxis axis, Run run, double top, double bottom) {
+    static void timeGrid(Markup html, TimeAxis axis, PlottedRun run, double top, double bottom) {
         for (long time : axis.ticks()) {
             line(html, "grid", axis.x(time), top, axis.x(time), bottom);
             String style = axis.x(time) > axis.right() - 20 ? "tick end" : "tick middle";

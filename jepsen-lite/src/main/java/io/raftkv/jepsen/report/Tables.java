@@ -41,7 +41,7 @@ final class Tables {
         html.close();
     }
 
-    static void phases(Markup html, Run run) {
+    static void phases(Markup html, PlottedRun run) {
         open(
                 html,
                 "Availability by phase",
@@ -57,18 +57,18 @@ final class Tables {
             row(
                     html,
                     phase.faults().isEmpty() ? "none" : phase.faults(),
-                    Words.duration(phase.from()),
-                    Words.duration(phase.to()),
+                    ValueText.duration(phase.from()),
+                    ValueText.duration(phase.to()),
                     String.valueOf(phase.operations()),
                     String.valueOf(phase.ok()),
-                    Words.percent(phase.ok(), phase.operations()),
-                    Words.number(phase.ok() * 1e9 / phase.lengthNanos()),
-                    Words.duration(phase.longestGapNanos()));
+                    ValueText.percent(phase.ok(), phase.operations()),
+                    ValueText.number(phase.ok() * 1e9 / phase.lengthNanos()),
+                    ValueText.duration(phase.longestGapNanos()));
         }
         close(html);
     }
 
-    static void faults(Markup html, Run run) {
+    static void faults(Markup html, PlottedRun run) {
         open(
                 html,
                 "Faults",
@@ -77,10 +77,10 @@ final class Tables {
                 Column.number("from"),
                 Column.number("to"),
                 Column.number("lasted"));
-        for (Fault fault : run.faults()) {
+        for (FaultInterval fault : run.faults()) {
             html.open("tr");
             html.element("th", fault.name(), "scope", "row");
-            html.element("td", Words.shortened(fault.target(), 200));
+            html.element("td", ValueText.shortened(fault.target(), 200));
             html.element("td", run.timeText(fault.from()), "class", "number");
             html.element("td", run.timeText(fault.to()), "class", "number");
             html.element("td", lasted(fault, run), "class", "number");
@@ -89,12 +89,12 @@ final class Tables {
         close(html);
     }
 
-    private static String lasted(Fault fault, Run run) {
+    private static String lasted(FaultInterval fault, PlottedRun run) {
         long length = fault.to() - fault.from();
-        return fault.isMoment() ? "a moment" : run.isTimed() ? Words.duration(length) : length + " events";
+        return fault.isMoment() ? "a moment" : run.isTimed() ? ValueText.duration(length) : length + " events";
     }
 
-    static void counts(Markup html, Run run) {
+    static void counts(Markup html, PlottedRun run) {
         var functions = new TreeSet<String>();
         run.calls().forEach(call -> functions.add(call.operation().invocation().function()));
         open(
@@ -119,7 +119,7 @@ final class Tables {
         close(html);
     }
 
-    private static void counts(Markup html, String name, List<Call> calls) {
+    private static void counts(Markup html, String name, List<PlottedOperation> calls) {
         long[] counts = OUTCOMES.stream()
                 .mapToLong(outcome ->
                         calls.stream().filter(call -> call.outcome() == outcome).count())
@@ -131,10 +131,10 @@ final class Tables {
                 String.valueOf(counts[1]),
                 String.valueOf(counts[2]),
                 String.valueOf(calls.size()),
-                Words.percent(counts[0], calls.size()));
+                ValueText.percent(counts[0], calls.size()));
     }
 
-    static void latencies(Markup html, Run run) {
+    static void latencies(Markup html, PlottedRun run) {
         open(
                 html,
                 "Latency by outcome",
@@ -146,10 +146,10 @@ final class Tables {
                 Column.number("99 %"),
                 Column.number("longest"));
         for (EventType outcome : OUTCOMES) {
-            List<Call> calls = run.callsThatAre(outcome);
+            List<PlottedOperation> calls = run.callsThatAre(outcome);
             if (!calls.isEmpty()) {
                 long[] latencies = calls.stream()
-                        .filter(Call::hasEnded)
+                        .filter(PlottedOperation::hasEnded)
                         .mapToLong(call -> call.to() - call.from())
                         .sorted()
                         .toArray();
@@ -168,7 +168,7 @@ final class Tables {
     }
 
     private static String percentileText(long[] latencies, int percent) {
-        return latencies.length == 0 ? "–" : Words.duration(percentile(latencies, percent));
+        return latencies.length == 0 ? "–" : ValueText.duration(percentile(latencies, percent));
     }
 
     /** The smallest value that at least this share does not exceed. */
@@ -177,9 +177,9 @@ final class Tables {
     }
 
     /** The most frequent errors; empty if there were none. */
-    static void errors(Markup html, Run run) {
+    static void errors(Markup html, PlottedRun run) {
         Map<String, Long> counts = new TreeMap<>();
-        for (Call call : run.calls()) {
+        for (PlottedOperation call : run.calls()) {
             Event completion = call.operation().completion();
             if (completion != null && completion.error() != null) {
                 counts.merge(completion.type().text() + ": " + completion.error(), 1L, Long::sum);
@@ -198,7 +198,8 @@ final class Tables {
         counts.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .limit(MAX_ERRORS)
-                .forEach(entry -> row(html, Words.shortened(entry.getKey(), 200), String.valueOf(entry.getValue())));
+                .forEach(
+                        entry -> row(html, ValueText.shortened(entry.getKey(), 200), String.valueOf(entry.getValue())));
         close(html);
     }
 

@@ -7,7 +7,7 @@ import java.util.Locale;
 /**
  * Maps times to horizontal positions in a drawing.
  *
- * @param from the time at the left end, in the time of {@link Run}
+ * @param from the time at the left end, in the time of {@link PlottedRun}
  * @param to the time at the right end, after {@code from}
  * @param left the left end, in units of the drawing
  * @param right the right end, in units of the drawing

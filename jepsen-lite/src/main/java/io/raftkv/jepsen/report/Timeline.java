@@ -9,22 +9,25 @@ final class Timeline {
     private static final double LANE_HEIGHT = 18;
     private static final double MIN_BAR_WIDTH = 2;
 
-    private final Run run;
+    private final PlottedRun run;
     private final FaultyRegion region;
-    private final List<Call> shown;
+    private final List<PlottedOperation> shown;
 
-    Timeline(Run run, FaultyRegion region) {
+    Timeline(PlottedRun run, FaultyRegion region) {
         this.run = run;
         this.region = region;
         this.shown = region.row(MAX_OPERATIONS);
     }
 
     void draw(Markup html) {
-        List<Integer> processes =
-                shown.stream().map(Call::process).distinct().sorted().toList();
-        long from = shown.stream().mapToLong(Call::from).min().orElse(0);
+        List<Integer> processes = shown.stream()
+                .map(PlottedOperation::process)
+                .distinct()
+                .sorted()
+                .toList();
+        long from = shown.stream().mapToLong(PlottedOperation::from).min().orElse(0);
         // If not all operations are shown, a very long one must not compress the others.
-        long lastBegin = shown.stream().mapToLong(Call::from).max().orElse(0);
+        long lastBegin = shown.stream().mapToLong(PlottedOperation::from).max().orElse(0);
         long to = shown.size() == run.calls().size() ? run.end() : lastBegin + (lastBegin - from) / 50;
         var axis = new TimeAxis(from, to, Svg.PLOT_LEFT, Svg.PLOT_RIGHT);
         var bands = new FaultBands(run.faults(), axis);
@@ -47,7 +50,7 @@ final class Timeline {
             String side = left > axis.right() - 120 ? "faulty-label end" : "faulty-label";
             Svg.text(html, side, side.endsWith("end") ? right : left, top - 6, "⚠ violation");
         }
-        for (Call call : shown) {
+        for (PlottedOperation call : shown) {
             double left = axis.x(call.from());
             double width = Math.max(MIN_BAR_WIDTH, axis.x(call.to()) - left);
             double y = top + processes.indexOf(call.process()) * LANE_HEIGHT + 3;
@@ -60,16 +63,16 @@ final class Timeline {
     String leftOut() {
         int all = run.calls().size();
         if (shown.size() == all) {
-            return "All " + Words.count(all, "operation", "operations") + ".";
+            return "All " + ValueText.count(all, "operation", "operations") + ".";
         }
         int before = run.calls().indexOf(shown.getFirst());
-        return Words.count(shown.size(), "operation", "operations") + " of " + all
+        return ValueText.count(shown.size(), "operation", "operations") + " of " + all
                 + (region.isEmpty() ? "" : " around the violation") + "; left out are " + before + " before and "
                 + (all - before - shown.size()) + " after.";
     }
 
-    private String hint(Call call) {
-        return Words.shortened(Words.call(call), 200) + ": " + call.outcome().text() + ", "
-                + run.momentText(call.from()) + " to " + run.momentText(call.to());
+    private String hint(PlottedOperation call) {
+        return ValueText.shortened(ValueText.call(call), 200) + ": "
+                + call.outcome().text() + ", " + run.momentText(call.from()) + " to " + run.momentText(call.to());
     }
 }

@@ -52,7 +52,7 @@ record ViolationTime(long from, long to, List<Long> centers, String text) {
                         Math.max(0, seen - BEFORE_THE_END_NANOS),
                         seen + MARGIN_NANOS,
                         List.of(seen),
-                        "Until the violation was seen, at " + Words.duration(seen) + "."));
+                        "Until the violation was seen, at " + ValueText.duration(seen) + "."));
     }
 
     private static ViolationTime endOfRun(long end, String reason) {
@@ -68,8 +68,8 @@ record ViolationTime(long from, long to, List<Long> centers, String text) {
                 Math.max(0, fault - MARGIN_NANOS),
                 seen + MARGIN_NANOS,
                 List.of(fault, seen),
-                "From the last start or end of a fault, at " + Words.duration(fault)
-                        + ", until the violation was seen, at " + Words.duration(seen) + ".");
+                "From the last start or end of a fault, at " + ValueText.duration(fault)
+                        + ", until the violation was seen, at " + ValueText.duration(seen) + ".");
     }
 
     /** The distance in nanoseconds to the nearest of the most important moments. */

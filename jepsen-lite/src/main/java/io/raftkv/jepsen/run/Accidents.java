@@ -2,7 +2,7 @@ package io.raftkv.jepsen.run;
 
 import java.util.List;
 
-/** Tells the exceptions that reveal a bug in a server from those with which it refuses a request or meets a fault. */
+/** Unexpected exceptions: tells the exceptions that reveal a bug in a server from those with which it refuses a request or meets a fault. */
 public final class Accidents {
 
     /** Faults, a small machine or a shutdown can cause these. */

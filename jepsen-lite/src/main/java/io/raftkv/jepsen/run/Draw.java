@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Draws a different test for each seed: workload, faults, numbers of servers and clients, rate, length and conditions.
+ * The test generator: draws a different test for each seed: workload, faults, numbers of servers and clients, rate, length and conditions.
  * Many mistakes show within seconds, but only under a combination that nobody would think of.
  *
  * @param workload the only workload; null to draw one

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Checks that every kind of run needs at its end. */
+/** The final checks that every kind of run needs at its end. */
 public final class Examination {
 
     private Examination() {}

@@ -36,7 +36,7 @@ final class SimulatedClient<A extends Invocation> {
 
     private final ClientNetwork links;
     private final AnswerWatch answers;
-    private final Surroundings surroundings;
+    private final RunSettings settings;
 
     /**
      * Separate random numbers for the times of requests, for their content and server, and for the network, so that a
@@ -59,7 +59,7 @@ final class SimulatedClient<A extends Invocation> {
             Supplier<List<Long>> asked,
             ClientNetwork links,
             AnswerWatch answers,
-            Surroundings surroundings) {
+            RunSettings settings) {
         this.client = client;
         this.behaviour = behaviour;
         this.process = process;
@@ -68,7 +68,7 @@ final class SimulatedClient<A extends Invocation> {
         this.asked = asked;
         this.links = links;
         this.answers = answers;
-        this.surroundings = surroundings;
+        this.settings = settings;
         this.pauses = simulation.random("pauses of client " + client);
         this.choices = simulation.random("client " + client);
         this.network = simulation.random("network of client " + client);
@@ -101,7 +101,7 @@ final class SimulatedClient<A extends Invocation> {
     private int choosePlace() {
         int servers = asked.get().size();
         int chosen = behaviour.chooseServer(choices, client, servers);
-        if (client >= surroundings.loyal()) {
+        if (client >= settings.loyal()) {
             return chosen;
         }
         home = home < 0 ? client % servers : home;
@@ -141,7 +141,7 @@ final class SimulatedClient<A extends Invocation> {
             var unused = answer.whenComplete(
                     (value, failure) -> carry(Way.ANSWERS, () -> finish(operation, outcome, value, failure)));
         });
-        simulation.schedule(surroundings.patience().toNanos(), () -> {
+        simulation.schedule(settings.patience().toNanos(), () -> {
             if (!outcome.isDone()) {
                 process.timeOut();
                 behaviour.ended(client, operation, null);

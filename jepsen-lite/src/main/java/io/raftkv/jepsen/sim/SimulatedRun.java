@@ -67,7 +67,7 @@ public final class SimulatedRun<A extends Invocation> {
     private Schedule asked = Schedule.NONE;
     private long clientsEnd = Long.MAX_VALUE;
     private boolean isRecovering;
-    private Surroundings surroundings = Surroundings.USUAL;
+    private RunSettings settings = RunSettings.USUAL;
 
     private SimulatedRun(long seed, Function<Simulation, Servers<A>> servers, Behaviour<A> behaviour) {
         this.simulation = new Simulation(seed);
@@ -146,14 +146,14 @@ public final class SimulatedRun<A extends Invocation> {
     }
 
     /** Sets the habits of the clients, before they are started. */
-    void setSurroundings(Surroundings newSurroundings) {
-        surroundings = newSurroundings;
-        if (!surroundings.equals(Surroundings.USUAL)) {
+    void setSettings(RunSettings newSettings) {
+        settings = newSettings;
+        if (!settings.equals(RunSettings.USUAL)) {
             DeposedLeaders.watch(simulation, cluster());
             servers.interleaveReads();
         }
-        if (surroundings.crowd() > 0) {
-            servers.addLoyalClients(surroundings.crowd());
+        if (settings.crowd() > 0) {
+            servers.addLoyalClients(settings.crowd());
         }
     }
 
@@ -172,7 +172,7 @@ public final class SimulatedRun<A extends Invocation> {
                 asked,
                 clientNetwork,
                 answers,
-                surroundings);
+                settings);
     }
 
     /**
@@ -355,7 +355,7 @@ public final class SimulatedRun<A extends Invocation> {
         if (ofOtherGroups instanceof Verdict.Invalid) {
             return ofOtherGroups;
         }
-        surroundings = Surroundings.USUAL;
+        settings = RunSettings.USUAL;
         // Damage may be found as late as now, and the server then gets another id.
         var reader = client(
                 clients.size(),

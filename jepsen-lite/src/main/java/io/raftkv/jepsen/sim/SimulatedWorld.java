@@ -36,16 +36,16 @@ public final class SimulatedWorld {
 
     private SimulatedWorld() {}
 
-    private static Build configured(Build build, Surroundings surroundings) {
+    private static Build configured(Build build, RunSettings settings) {
         return new Build() {
             @Override
             public RaftNodeConfig configure(RaftNodeConfig usual) {
-                return build.configure(surroundings.servers().apply(usual));
+                return build.configure(settings.servers().apply(usual));
             }
 
             @Override
             public StoreLimits storeLimits() {
-                return surroundings.stores();
+                return settings.stores();
             }
 
             @Override
@@ -104,11 +104,11 @@ public final class SimulatedWorld {
                     SimulatedRun.ofKeyValueServers(
                             plan.spec().seed(),
                             plan.spec().nodes(),
-                            configured(build, Surroundings.of(plan)),
+                            configured(build, RunSettings.of(plan)),
                             Workloads.create(plan.spec().workload()),
                             trace));
             run.watchAnswers();
-            run.setSurroundings(Surroundings.of(plan));
+            run.setSettings(RunSettings.of(plan));
         }
 
         @Override

@@ -16,10 +16,15 @@ final class CoreSteps {
     private CoreSteps() {}
 
     /** The state with which a server starts. */
-    static Step start(JsonObject line, Place place) {
+    static TracedState start(JsonObject line, FileLine place) {
         String server = nameOf(line);
         JsonObject after = line.getAsJsonObject("after");
-        return changed(new Step(place, server, 0, false, 0, Log.EMPTY, true), after, logAtStart(after), place, true);
+        return changed(
+                new TracedState(place, server, 0, false, 0, TracedLog.EMPTY, true),
+                after,
+                logAtStart(after),
+                place,
+                true);
     }
 
     /** A real server without a name has an id of 64 bits, which its own log prints in hexadecimal. */
@@ -28,18 +33,18 @@ final class CoreSteps {
             return start.get("name").getAsString();
         }
         JsonPrimitive id = start.getAsJsonPrimitive("server");
-        return id.isNumber() && id.getAsString().length() > 4 ? Long.toHexString(id.getAsLong()) : Fields.name(id);
+        return id.isNumber() && id.getAsString().length() > 4 ? Long.toHexString(id.getAsLong()) : TraceFields.name(id);
     }
 
-    private static Log logAtStart(JsonObject state) {
+    private static TracedLog logAtStart(JsonObject state) {
         JsonObject last = state.getAsJsonObject("last");
         if (state.get("firstIndex").getAsLong() > index(last)) {
-            return Log.after(index(last), term(last));
+            return TracedLog.after(index(last), term(last));
         }
-        List<JsonObject> terms = Fields.objects(state, "terms");
+        List<JsonObject> terms = TraceFields.objects(state, "terms");
         List<JsonObject> runs = terms.isEmpty() ? List.of(last) : terms;
         long first = Math.max(state.get("firstIndex").getAsLong(), index(runs.getFirst()));
-        Log log = Log.after(Math.max(first - 1, index(last) - CHECKED_AT_START), Log.UNKNOWN_TERM);
+        TracedLog log = TracedLog.after(Math.max(first - 1, index(last) - CHECKED_AT_START), TracedLog.UNKNOWN_TERM);
         int run = 0;
         while (log.lastIndex() < index(last)) {
             while (run + 1 < runs.size() && index(runs.get(run + 1)) <= log.lastIndex() + 1) {
@@ -51,22 +56,23 @@ final class CoreSteps {
     }
 
     /** The state after a step. */
-    static Step step(JsonObject line, Step before, Place place) throws HistoryFormatException {
-        Log log = before.log();
-        List<JsonObject> writes = Fields.objects(effects(line), "writes");
+    static TracedState step(JsonObject line, TracedState before, FileLine place) throws HistoryFormatException {
+        TracedLog log = before.log();
+        List<JsonObject> writes = TraceFields.objects(effects(line), "writes");
         for (int i = 0; i < writes.size(); i++) {
             log = written(log, writes.get(i), "effects.writes[" + i + "]", place);
         }
         JsonObject after = line.getAsJsonObject("after");
         if (after.get("last") instanceof JsonObject last && index(last) != log.lastIndex()) {
-            throw Fields.unexpected(
+            throw TraceFields.unexpected(
                     last.get("index"), "after.last.index", log.lastIndex() + " (where \"writes\" end the log)", place);
         }
         return changed(before, after, log, place, false);
     }
 
-    private static Step changed(Step before, JsonObject after, Log log, Place place, boolean isStart) {
-        return new Step(
+    private static TracedState changed(
+            TracedState before, JsonObject after, TracedLog log, FileLine place, boolean isStart) {
+        return new TracedState(
                 place,
                 before.server(),
                 after.has("currentTerm") ? after.get("currentTerm").getAsLong() : before.term(),
@@ -76,29 +82,30 @@ final class CoreSteps {
                 isStart);
     }
 
-    private static Log written(Log log, JsonObject write, String path, Place place) throws HistoryFormatException {
-        String kind = Fields.kindOf(write);
+    private static TracedLog written(TracedLog log, JsonObject write, String path, FileLine place)
+            throws HistoryFormatException {
+        String kind = TraceFields.kindOf(write);
         return switch (kind) {
             case "Truncate" -> log.truncate(write.get("fromIndex").getAsLong());
-            case "Append" -> appended(log, Fields.objects(write, "entries"), path, place);
+            case "Append" -> appended(log, TraceFields.objects(write, "entries"), path, place);
             case "Compact", "Reset" -> {
                 JsonObject end = write.getAsJsonObject("snapshot").getAsJsonObject("lastIncluded");
                 yield kind.equals("Reset")
-                        ? Log.after(index(end), term(end))
+                        ? TracedLog.after(index(end), term(end))
                         : index(end) < log.start().index() ? log : log.compact(index(end), term(end));
             }
             default -> log;
         };
     }
 
-    private static Log appended(Log before, List<JsonObject> entries, String path, Place place)
+    private static TracedLog appended(TracedLog before, List<JsonObject> entries, String path, FileLine place)
             throws HistoryFormatException {
-        Log log = before;
+        TracedLog log = before;
         for (int i = 0; i < entries.size(); i++) {
             JsonObject entry = entries.get(i);
             if (index(entry) != log.lastIndex() + 1) {
                 String expected = (log.lastIndex() + 1) + " (an earlier line of this server may be missing)";
-                throw Fields.unexpected(entry.get("index"), path + ".entries[" + i + "].index", expected, place);
+                throw TraceFields.unexpected(entry.get("index"), path + ".entries[" + i + "].index", expected, place);
             }
             log = log.append(term(entry), command(entry));
         }
@@ -115,7 +122,7 @@ final class CoreSteps {
 
     static Turn.Messages messages(JsonObject line) {
         List<String> sent = Stream.of("messages", "messagesWhenDurable", "snapshotsToSend")
-                .flatMap(name -> Fields.objects(effects(line), name).stream())
+                .flatMap(name -> TraceFields.objects(effects(line), name).stream())
                 .map(JsonLine::canonical)
                 .toList();
         if (line.get("input") instanceof JsonObject input && input.get("message") instanceof JsonObject received) {

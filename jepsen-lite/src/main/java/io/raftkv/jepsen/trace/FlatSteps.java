@@ -11,10 +11,10 @@ final class FlatSteps {
     private FlatSteps() {}
 
     /** The state in a line. {@code before} is the log in the server's previous line. */
-    static Step step(JsonObject line, Log before, Place place) throws HistoryFormatException {
-        return new Step(
+    static TracedState step(JsonObject line, TracedLog before, FileLine place) throws HistoryFormatException {
+        return new TracedState(
                 place,
-                Fields.name(line.get("server")),
+                TraceFields.name(line.get("server")),
                 line.get("term").getAsLong(),
                 line.get("role").getAsString().equals("LEADER"),
                 line.has("commitIndex") ? line.get("commitIndex").getAsLong() : 0,
@@ -22,62 +22,63 @@ final class FlatSteps {
                 false);
     }
 
-    private static Log log(JsonObject line, Log before, Place place) throws HistoryFormatException {
+    private static TracedLog log(JsonObject line, TracedLog before, FileLine place) throws HistoryFormatException {
         JsonObject snapshot = line.getAsJsonObject("snapshot");
         long start = snapshot == null ? 0 : snapshot.get("index").getAsLong();
         long term = snapshot == null || start == 0
-                ? Log.UNKNOWN_TERM
+                ? TracedLog.UNKNOWN_TERM
                 : snapshot.get("term").getAsLong();
-        Log log = start < before.start().index() ? Log.after(start, term) : before.compact(start, term);
-        List<Log.Entry> old = log.between(start, log.lastIndex());
-        List<Log.Entry> entries = entries(line, start + 1, place);
+        TracedLog log = start < before.start().index() ? TracedLog.after(start, term) : before.compact(start, term);
+        List<TracedLog.Entry> old = log.between(start, log.lastIndex());
+        List<TracedLog.Entry> entries = entries(line, start + 1, place);
         int kept = 0;
         while (kept < Math.min(old.size(), entries.size()) && old.get(kept).equals(entries.get(kept))) {
             kept++;
         }
         log = log.truncate(start + kept + 1);
-        for (Log.Entry entry : entries.subList(kept, entries.size())) {
+        for (TracedLog.Entry entry : entries.subList(kept, entries.size())) {
             log = log.append(entry.term(), entry.command());
         }
         return log;
     }
 
-    private static List<Log.Entry> entries(JsonObject line, long first, Place place) throws HistoryFormatException {
-        var entries = new ArrayList<Log.Entry>();
-        for (JsonObject entry : Fields.objects(line, "log")) {
+    private static List<TracedLog.Entry> entries(JsonObject line, long first, FileLine place)
+            throws HistoryFormatException {
+        var entries = new ArrayList<TracedLog.Entry>();
+        for (JsonObject entry : TraceFields.objects(line, "log")) {
             long index = first + entries.size();
             if (entry.has("index") && entry.get("index").getAsLong() != index) {
-                throw Fields.unexpected(
+                throw TraceFields.unexpected(
                         entry.get("index"),
                         "log[" + entries.size() + "].index",
                         index + " (the log begins at index 1, or after \"snapshot\")",
                         place);
             }
             String command = entry.has("command") ? JsonLine.command(entry.get("command")) : null;
-            entries.add(new Log.Entry(index, entry.get("term").getAsLong(), command));
+            entries.add(new TracedLog.Entry(index, entry.get("term").getAsLong(), command));
         }
         return entries;
     }
 
-    static Turn.Messages messages(JsonObject line, Place place) throws HistoryFormatException {
-        String server = Fields.name(line.get("server"));
+    static Turn.Messages messages(JsonObject line, FileLine place) throws HistoryFormatException {
+        String server = TraceFields.name(line.get("server"));
         String received =
                 line.has("received") ? message(line.getAsJsonObject("received"), server, "to", "received", place) : "";
         var sent = new ArrayList<String>();
-        for (JsonObject message : Fields.objects(line, "sent")) {
+        for (JsonObject message : TraceFields.objects(line, "sent")) {
             sent.add(message(message, server, "from", "sent[" + sent.size() + "]", place));
         }
         return new Turn.Messages(received, false, sent);
     }
 
     /** The text of a message with both its ends. {@code own} is the end at which the server of the line is. */
-    private static String message(JsonObject message, String server, String own, String path, Place place)
+    private static String message(JsonObject message, String server, String own, String path, FileLine place)
             throws HistoryFormatException {
-        if (message.has(own) && !Fields.name(message.get(own)).equals(server)) {
-            throw Fields.unexpected(message.get(own), path + "." + own, "the server of this line", place);
+        if (message.has(own) && !TraceFields.name(message.get(own)).equals(server)) {
+            throw TraceFields.unexpected(message.get(own), path + "." + own, "the server of this line", place);
         }
         for (String end : List.of("from", "to")) {
-            message.addProperty(end, message.has(end) ? Fields.name(message.get(end)) : server);
+            message.addProperty(end, message.has(end) ? TraceFields.name(message.get(end)) : server);
         }
         return JsonLine.canonical(message);
     }

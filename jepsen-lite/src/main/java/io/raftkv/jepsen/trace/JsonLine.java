@@ -35,7 +35,7 @@ final class JsonLine {
      *
      * @throws HistoryFormatException if an object has a field twice
      */
-    static @Nullable JsonObject parse(String row, Place place) throws HistoryFormatException {
+    static @Nullable JsonObject parse(String row, FileLine place) throws HistoryFormatException {
         try (var reader = new JsonReader(new StringReader(row))) {
             reader.setStrictness(Strictness.STRICT);
             return value(reader, place) instanceof JsonObject object && reader.peek() == JsonToken.END_DOCUMENT
@@ -59,7 +59,7 @@ final class JsonLine {
                 : "expected one JSON object on this line, but it is incomplete, malformed, or followed by other text";
     }
 
-    private static JsonElement value(JsonReader reader, Place place) throws IOException {
+    private static JsonElement value(JsonReader reader, FileLine place) throws IOException {
         return switch (reader.peek()) {
             case BEGIN_OBJECT -> object(reader, place);
             case BEGIN_ARRAY -> list(reader, place);
@@ -73,7 +73,7 @@ final class JsonLine {
         };
     }
 
-    private static JsonObject object(JsonReader reader, Place place) throws IOException {
+    private static JsonObject object(JsonReader reader, FileLine place) throws IOException {
         var object = new JsonObject();
         reader.beginObject();
         while (reader.hasNext()) {
@@ -87,7 +87,7 @@ final class JsonLine {
         return object;
     }
 
-    private static JsonArray list(JsonReader reader, Place place) throws IOException {
+    private static JsonArray list(JsonReader reader, FileLine place) throws IOException {
         var list = new JsonArray();
         reader.beginArray();
         while (reader.hasNext()) {

@@ -42,7 +42,7 @@ public final class RaftTrace {
      * @throws IOException if it cannot be read, or is not a recording; the message then names the line and the field
      */
     public RaftTrace read(Path file) throws IOException {
-        return add(file.toString(), TextFile.read(file, Fields.limits().megabytes()));
+        return add(file.toString(), TextFile.read(file, TraceFields.limits().megabytes()));
     }
 
     /** The same for the text of a file. */
@@ -67,16 +67,16 @@ public final class RaftTrace {
         boolean hasLeader = false;
         boolean hasCommitted = false;
         for (Reading.Run run : runs) {
-            var guarantees = new Guarantees();
+            var guarantees = new TraceInvariants();
             List<Turn> turns = run.order().turns();
             for (int i = 0; i < turns.size(); i++) {
                 if (Duration.ofNanos(System.nanoTime() - begun).compareTo(timeLimit) > 0) {
                     notes.add("the check has reached its time limit");
                     return result(Conclusion.UNKNOWN, steps, Optional.empty(), notes);
                 }
-                Step step = turns.get(i).step();
+                TracedState step = turns.get(i).step();
                 var broken = step == null
-                        ? Optional.<Guarantees.Broken>empty()
+                        ? Optional.<TraceInvariants.Broken>empty()
                         : guarantees.check(turns.get(i).server(), step);
                 if (broken.isPresent()) {
                     guarantees.amnesia().ifPresent(notes::add);
@@ -114,8 +114,8 @@ public final class RaftTrace {
     }
 
     /** The page gets the lines as they were written, in the order in which they were checked. */
-    private static Violation violation(Guarantees.Broken broken, Reading.Run run, int provedAt) {
-        Step blamed = broken.step();
+    private static Violation violation(TraceInvariants.Broken broken, Reading.Run run, int provedAt) {
+        TracedState blamed = broken.step();
         String what = Quotes.printable(blamed.server() + " breaks " + broken.guarantee() + ": it " + broken.what());
         String text = Quotes.printable(blamed.place() + ": ") + what;
         var heading = new JsonObject();
@@ -128,7 +128,7 @@ public final class RaftTrace {
         List<Turn> turns = run.order().turns();
         for (Turn turn : turns.subList(0, Math.min(turns.size(), provedAt + 1 + SHOWN_AFTERWARDS))) {
             lines.addAll(turn.texts());
-            Step step = turn.step();
+            TracedState step = turn.step();
             if (step != null) {
                 var about = new JsonObject();
                 about.addProperty("place", step.place().toString());

@@ -26,7 +26,7 @@ final class Reading {
     /** The parts of a run, one from each file. */
     private record Parts(List<String> opening, List<List<Turn>> files) {}
 
-    private final Fields fields = new Fields();
+    private final TraceFields fields = new TraceFields();
     private final List<String> notes = new ArrayList<>();
     private final List<Parts> runs = new ArrayList<>();
 
@@ -53,7 +53,7 @@ final class Reading {
             if (row.isEmpty()) {
                 continue;
             }
-            var place = new Place(name, i + 1);
+            var place = new FileLine(name, i + 1);
             JsonObject written = JsonLine.parse(row, place);
             if (written != null) {
                 file.add(row, written, place);
@@ -103,19 +103,19 @@ final class Reading {
     }
 
     /** Counts the server of a line, and returns the files with its steps. */
-    private Set<String> admit(String id, Place place) throws HistoryFormatException {
+    private Set<String> admit(String id, FileLine place) throws HistoryFormatException {
         if (!filesOfServers.containsKey(id)) {
             refuseOtherSpelling(id, place);
-            if (filesOfServers.size() == Fields.limits().servers()) {
+            if (filesOfServers.size() == TraceFields.limits().servers()) {
                 throw place.refusal(
-                        "a recording can have at most " + Fields.limits().servers() + " servers");
+                        "a recording can have at most " + TraceFields.limits().servers() + " servers");
             }
         }
         return filesOfServers.computeIfAbsent(id, unused -> new LinkedHashSet<>());
     }
 
     /** A server whose name is spelled in two ways would seem to share its terms with another leader. */
-    private void refuseOtherSpelling(String name, Place place) throws HistoryFormatException {
+    private void refuseOtherSpelling(String name, FileLine place) throws HistoryFormatException {
         for (String known : filesOfServers.keySet()) {
             if (plain(known).equals(plain(name))) {
                 throw place.refusal("\"server\" is \"" + name + "\", but an earlier line has \"" + known
@@ -132,7 +132,7 @@ final class Reading {
 
     /** Follows the servers of one file. */
     private final class OneFile {
-        private final Map<String, Step> latest = new HashMap<>();
+        private final Map<String, TracedState> latest = new HashMap<>();
         private final Set<String> unstarted = new LinkedHashSet<>();
         private List<Turn> turns = new ArrayList<>();
         private int run = -1;
@@ -151,8 +151,8 @@ final class Reading {
             latest.clear();
         }
 
-        void add(String row, JsonObject written, Place place) throws HistoryFormatException {
-            String shape = Fields.shapeOf(written);
+        void add(String row, JsonObject written, FileLine place) throws HistoryFormatException {
+            String shape = TraceFields.shapeOf(written);
             JsonObject line = fields.read(written, shape, place);
             now = line.has("now") ? line.get("now").getAsDouble() : now;
             if (shape.equals("heading")) {
@@ -168,7 +168,7 @@ final class Reading {
             }
         }
 
-        private void event(String row, JsonObject line, Place place) throws HistoryFormatException {
+        private void event(String row, JsonObject line, FileLine place) throws HistoryFormatException {
             if (line.has("broken") && !reportsFailure) {
                 reportsFailure = true;
                 notes.add(place + ": the recording itself reports a failure: "
@@ -182,7 +182,7 @@ final class Reading {
             } else if (Stream.of("suspect", "broken", "summary", "ran", "place").anyMatch(line::has)) {
                 return; // they would distract from the line that the check names, or hide it
             } else if (line.has("server")) {
-                String id = Fields.name(line.get("server"));
+                String id = TraceFields.name(line.get("server"));
                 admit(id, place);
                 addTurn(id, Turn.Messages.NONE, null, row);
             } else {
@@ -190,16 +190,16 @@ final class Reading {
             }
         }
 
-        private void step(String row, JsonObject line, String shape, Place place) throws HistoryFormatException {
-            String id = Fields.name(line.get("server"));
+        private void step(String row, JsonObject line, String shape, FileLine place) throws HistoryFormatException {
+            String id = TraceFields.name(line.get("server"));
             admit(id, place).add(place.file());
-            Step before = latest.get(id);
+            TracedState before = latest.get(id);
             if (shape.equals("step")) {
-                Step step = FlatSteps.step(line, before == null ? Log.EMPTY : before.log(), place);
+                TracedState step = FlatSteps.step(line, before == null ? TracedLog.EMPTY : before.log(), place);
                 addTurn(id, FlatSteps.messages(line, place), step, row);
                 return;
             }
-            Step step = null;
+            TracedState step = null;
             if (shape.equals("coreStart")) {
                 step = CoreSteps.start(line, place);
             } else if (before != null) {
@@ -210,16 +210,16 @@ final class Reading {
             addTurn(id, CoreSteps.messages(line), step, row);
         }
 
-        private void addTurn(String id, Turn.Messages messages, @Nullable Step step, String row) {
+        private void addTurn(String id, Turn.Messages messages, @Nullable TracedState step, String row) {
             if (step != null) {
                 latest.put(id, step);
             }
-            Step known = latest.get(id);
+            TracedState known = latest.get(id);
             turns.add(
                     new Turn(id, now, known == null ? 0 : known.term(), messages, step, new ArrayList<>(List.of(row))));
         }
 
-        private void requireForm(boolean flat, Place place) throws HistoryFormatException {
+        private void requireForm(boolean flat, FileLine place) throws HistoryFormatException {
             if (isFlat != null && isFlat != flat) {
                 throw place.refusal("steps with \"log\" cannot be mixed with lines that have \"after\" or \"lost\"");
             }

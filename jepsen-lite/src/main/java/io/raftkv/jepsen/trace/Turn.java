@@ -15,7 +15,7 @@ record Turn(
         double now,
         long term,
         Messages messages,
-        @Nullable Step step,
+        @Nullable TracedState step,
         List<String> texts) {
 
     /**

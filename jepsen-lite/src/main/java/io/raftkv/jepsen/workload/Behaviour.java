@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the clients of one run do. An object belongs to one run and one thread, because it remembers its earlier
+ * The generator, in Jepsen's word, with its checker: what the clients of one run do. An object belongs to one run and one thread, because it remembers its earlier
  * operations, for example to keep values unique.
  *
  * @param <A> the kind of operation

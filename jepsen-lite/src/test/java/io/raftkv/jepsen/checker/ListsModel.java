@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.checker;
 
-import io.raftkv.jepsen.checker.Transaction.Append;
-import io.raftkv.jepsen.checker.Transaction.Read;
+import io.raftkv.jepsen.checker.ObservedTransaction.Append;
+import io.raftkv.jepsen.checker.ObservedTransaction.Read;
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Action;
 import io.raftkv.jepsen.model.Model;
@@ -31,10 +31,10 @@ record ListsModel() implements Model<Map<String, List<Object>>> {
 
     @Override
     public Action<Map<String, List<Object>>> action(Operation operation) throws UnsuitableEventException {
-        Transaction transaction = Transaction.of(operation, false);
+        ObservedTransaction transaction = ObservedTransaction.of(operation, false);
         return before -> {
             var lists = new TreeMap<>(before);
-            for (Transaction.Step step : transaction.steps()) {
+            for (ObservedTransaction.Step step : transaction.steps()) {
                 List<Object> list = lists.getOrDefault(step.key(), List.of());
                 switch (step) {
                     case Append append -> {

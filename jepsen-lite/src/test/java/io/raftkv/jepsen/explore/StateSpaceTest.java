@@ -75,19 +75,19 @@ class StateSpaceTest {
 
     @Test
     void serversWithExchangedNamesMakeNoOtherState() {
-        var renamings = new Renamings(3);
-        var fingerprints = new Fingerprints(renamings, false);
-        var states = new ServerStates(
+        var symmetry = new Symmetry(3);
+        var fingerprints = new Fingerprints(symmetry, false);
+        var states = new LocalStates(
                 new Bounds(3, 1, 0, 0, 0, 0),
                 Elections.WITH_PRE_VOTE,
-                renamings,
+                symmetry,
                 fingerprints,
-                new Messages(renamings, fingerprints));
+                new MessageNumbers(symmetry, fingerprints));
 
-        var first =
-                states.after(states.start(renamings.id(0)), new Event.Timeout()).next();
-        var second =
-                states.after(states.start(renamings.id(1)), new Event.Timeout()).next();
+        var first = states.after(states.start(symmetry.id(0)), new ServerEvent.Timeout())
+                .next();
+        var second = states.after(states.start(symmetry.id(1)), new ServerEvent.Timeout())
+                .next();
 
         assertThat(first.hashes()).containsExactlyInAnyOrder(second.hashes()).isNotEqualTo(second.hashes());
     }
@@ -141,11 +141,11 @@ class StateSpaceTest {
 
     @Test
     void membersInAnEntryAreRenamedLikeAllOtherIds() {
-        var renamings = new Renamings(3);
-        var fingerprints = new Fingerprints(renamings, false);
+        var symmetry = new Symmetry(3);
+        var fingerprints = new Fingerprints(symmetry, false);
 
-        long[] first = fingerprints.of(LogEntry.configuration(1, 1, 0, 0, Configuration.of(renamings.id(0))));
-        long[] second = fingerprints.of(LogEntry.configuration(1, 1, 0, 0, Configuration.of(renamings.id(1))));
+        long[] first = fingerprints.of(LogEntry.configuration(1, 1, 0, 0, Configuration.of(symmetry.id(0))));
+        long[] second = fingerprints.of(LogEntry.configuration(1, 1, 0, 0, Configuration.of(symmetry.id(1))));
 
         assertThat(first).containsExactlyInAnyOrder(second).isNotEqualTo(second);
     }
@@ -165,7 +165,7 @@ class StateSpaceTest {
         record Fields(long[] numbers, Optional<Long> vote, List<Object> others) {}
         var fields = new Fields(new long[1], Optional.of(1L), new ArrayList<>(List.of(System.out)));
         fields.others().add(fields);
-        var fingerprints = new Fingerprints(new Renamings(3), false);
+        var fingerprints = new Fingerprints(new Symmetry(3), false);
         long[] before = fingerprints.of(fields);
 
         fields.numbers()[0]++;

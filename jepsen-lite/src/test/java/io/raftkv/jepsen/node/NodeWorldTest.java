@@ -145,7 +145,7 @@ class NodeWorldTest {
 
     @Test
     void chaseCutsOffWhoeverTalksAndLetsTheOneBeforeReturn() {
-        var chase = new Chase(new SplittableRandom(1), 3, 100);
+        var chase = new LeaderIsolation(new SplittableRandom(1), 3, 100);
 
         for (long talker : List.of(1L, 2L)) {
             assertThat(IntStream.range(0, 40).filter(message -> chase.strikes(talker, 0)))

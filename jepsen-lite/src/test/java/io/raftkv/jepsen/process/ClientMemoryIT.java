@@ -70,7 +70,7 @@ class ClientMemoryIT {
     }
 
     private final TempDirectory temp = TempDirectory.open();
-    private final Map<Place, ServerProcess> servers = new LinkedHashMap<>();
+    private final Map<ServerLocation, TestedProcess> servers = new LinkedHashMap<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final CountDownLatch end = new CountDownLatch(1);
 
@@ -97,9 +97,9 @@ class ClientMemoryIT {
 
     private void assertOrdinaryClientsAreServed(String name, int serverCount, String heap) throws Exception {
         temp.keepLogs(LOGS.resolve(name), () -> true);
-        List<Place> places = Place.onLoopback(serverCount, temp);
+        List<ServerLocation> places = ServerLocation.onLoopback(serverCount, temp);
         places.forEach(place -> start(place, places, heap));
-        Place asked = addSecondKeyspace(places);
+        ServerLocation asked = addSecondKeyspace(places);
         var keyspaces = List.of(connect(asked, "default"), connect(asked, SECOND));
 
         var threads = new ArrayList<Thread>();
@@ -131,7 +131,7 @@ class ClientMemoryIT {
         });
     }
 
-    private void start(Place place, List<Place> all, String heap) {
+    private void start(ServerLocation place, List<ServerLocation> all, String heap) {
         var command = new ArrayList<>(List.of(
                 LAUNCHER.toString(),
                 "--name=" + place.name(),
@@ -146,25 +146,25 @@ class ClientMemoryIT {
         if (all.size() > 1) {
             command.add("--election-timeout=10000"); // an election on a busy machine would fail requests
         }
-        var server = ServerProcess.start(command, Map.of("RAFTKV_JAVA_OPTS", heap + " " + MORE_FLAGS), place.log());
+        var server = TestedProcess.start(command, Map.of("RAFTKV_JAVA_OPTS", heap + " " + MORE_FLAGS), place.log());
         temp.atEnd(server::kill);
         servers.put(place, server);
     }
 
     private static String url(int port) {
-        return "http://" + Place.LOOPBACK + ":" + port;
+        return "http://" + ServerLocation.LOOPBACK + ":" + port;
     }
 
     /** Returns a server without the keyspace's only replica, if there is such a server. */
-    private Place addSecondKeyspace(List<Place> places) {
-        Place first = places.getFirst();
+    private ServerLocation addSecondKeyspace(List<ServerLocation> places) {
+        ServerLocation first = places.getFirst();
         var config = KvClientConfig.of(List.of(new Endpoint(first.host(), first.clientPort())));
         try (var operator = new KvClient(config)) {
             await(() -> operator.get("any") != null);
             operator.keyspaces().add(SECOND, 1, 0);
             await(() -> !statusOfSecond(operator).leader().isEmpty());
             String replica = statusOfSecond(operator).leader();
-            Place asked = first.name().equals(replica) ? places.getLast() : first;
+            ServerLocation asked = first.name().equals(replica) ? places.getLast() : first;
             var through = KvClientConfig.of(List.of(new Endpoint(asked.host(), asked.clientPort())));
             try (var client = new KvClient(through.withKeyspace(SECOND))) {
                 await(() -> client.get("any") != null);
@@ -180,7 +180,7 @@ class ClientMemoryIT {
     private void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + TIME_TO_START.toNanos();
         KvException last = null;
-        while (System.nanoTime() < deadline && servers.values().stream().allMatch(ServerProcess::isAlive)) {
+        while (System.nanoTime() < deadline && servers.values().stream().allMatch(TestedProcess::isAlive)) {
             try {
                 if (condition.getAsBoolean()) {
                     return;
@@ -188,13 +188,13 @@ class ClientMemoryIT {
             } catch (KvException notYet) {
                 last = notYet;
             }
-            Recovery.pause(BETWEEN_TURNS);
+            ProcessRecovery.pause(BETWEEN_TURNS);
         }
         throw new AssertionError("the servers did not start; their logs are in " + LOGS, last);
     }
 
     /** The bad clients read and watch what the ordinary ones write. */
-    private Keyspace connect(Place server, String name) throws InterruptedException {
+    private Keyspace connect(ServerLocation server, String name) throws InterruptedException {
         var ordinary = new ArrayList<OrdinaryClient>();
         for (Protocol protocol : List.of(Protocol.GRPC, Protocol.JSON_HTTP1)) {
             var client = new OrdinaryClient(server, name, protocol);
@@ -275,7 +275,7 @@ class ClientMemoryIT {
                     .forEach(client -> System.out.printf(
                             "%s: %d turns, worst latency %d ms%n", client, client.turns(), client.worstMillis()));
         }
-        for (Place place : servers.keySet()) {
+        for (ServerLocation place : servers.keySet()) {
             try (var lines = Files.lines(place.log(), StandardCharsets.ISO_8859_1)) {
                 long closed = lines.filter(line -> line.contains("closed the connection of a client"))
                         .count();

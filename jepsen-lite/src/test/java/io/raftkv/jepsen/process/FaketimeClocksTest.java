@@ -23,11 +23,11 @@ class FaketimeClocksTest {
 
     private long machine;
     private final FaketimeClocks clocks = new FaketimeClocks(() -> machine);
-    private Place server;
+    private ServerLocation server;
 
     @BeforeEach
     void start() {
-        server = new Place(1, Place.LOOPBACK, 1, 2, directory);
+        server = new ServerLocation(1, ServerLocation.LOOPBACK, 1, 2, directory);
         clocks.environment(server);
         clocks.started(server);
     }

@@ -56,7 +56,7 @@ final class OrdinaryClient implements AutoCloseable {
 
     private static final int TURNS_PER_LARGE_VALUE = 10;
 
-    private final Place server;
+    private final ServerLocation server;
     private final String keyspace;
     private final Protocol protocol;
     private final ManagedChannel channel;
@@ -73,7 +73,7 @@ final class OrdinaryClient implements AutoCloseable {
     private volatile long watchedRevision;
     private final AtomicLong worstNanos = new AtomicLong();
 
-    OrdinaryClient(Place server, String keyspace, Protocol protocol) {
+    OrdinaryClient(ServerLocation server, String keyspace, Protocol protocol) {
         this.server = server;
         this.keyspace = keyspace;
         this.protocol = protocol;

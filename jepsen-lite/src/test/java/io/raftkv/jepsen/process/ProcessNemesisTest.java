@@ -26,7 +26,7 @@ class ProcessNemesisTest {
             LinkConditions.GOOD.withDelays(Duration.ofMillis(1), Duration.ofMillis(50));
 
     private final TempDirectory temp = TempDirectory.open();
-    private final List<Place> places = Place.onLoopback(3, temp);
+    private final List<ServerLocation> places = ServerLocation.onLoopback(3, temp);
     private ProxyNetwork network;
     private ProcessNemesis nemesis;
 
@@ -46,7 +46,7 @@ class ProcessNemesisTest {
                 clocks,
                 SmallDisks.NONE,
                 new MembershipFaults(servers, network, program),
-                new ServiceFaults(servers, network, executor),
+                new ProcessServiceFaults(servers, network, executor),
                 executor,
                 broken -> {});
     }

@@ -56,7 +56,7 @@ class RealRunsTest {
 
     @Test
     void missedTimeLimitIsNoViolationOnASlowMachine() {
-        assertThat(search(test -> result(test, Recovery.LIMIT.dividedBy(2), LATE)))
+        assertThat(search(test -> result(test, ProcessRecovery.LIMIT.dividedBy(2), LATE)))
                 .isEmpty();
 
         assertThat(lines.getFirst()).contains("unknown", "too slow", "no leader");
@@ -74,7 +74,7 @@ class RealRunsTest {
     void wrongAnswerIsAViolationOnAnyMachine() {
         var wrong = new Finding("set", new Verdict.Invalid("lost"));
 
-        assertThat(search(test -> result(test, Recovery.LIMIT, wrong))).isNotEmpty();
+        assertThat(search(test -> result(test, ProcessRecovery.LIMIT, wrong))).isNotEmpty();
     }
 
     @Test

@@ -23,7 +23,7 @@ class SmallDisksTest {
     @Test
     void fullDiskHasTheServersReserveAndTheRoomThatWasGivenAndIsUsableAgainAfterwards() throws IOException {
         assumeTrue(Shell.isRootOnLinux() && Shell.knows("mount"), "needs root on Linux, to mount small disks");
-        Place place = place();
+        ServerLocation place = place();
         try (var temp = TempDirectory.open()) {
             SmallDisks disks = SmallDisks.make(List.of(place), temp);
             Files.createDirectories(place.data());
@@ -60,7 +60,7 @@ class SmallDisksTest {
         return StorageOptions.DEFAULTS.reserveBytes();
     }
 
-    private Place place() {
-        return new Place(1, Place.LOOPBACK, 0, 0, directory);
+    private ServerLocation place() {
+        return new ServerLocation(1, ServerLocation.LOOPBACK, 0, 0, directory);
     }
 }

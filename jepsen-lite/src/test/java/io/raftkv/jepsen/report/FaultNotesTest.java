@@ -23,7 +23,8 @@ class FaultNotesTest {
         at(30, "kill", Map.of("phase", "end", "fault", "kill S1", "servers", List.of("S1")));
         at(40, "kill", Map.of("phase", "end", "fault", "kill S2", "servers", List.of("S2")));
 
-        assertThat(faults()).containsExactly(new Fault("kill", "S1", 10, 30), new Fault("kill", "S2", 20, 40));
+        assertThat(faults())
+                .containsExactly(new FaultInterval("kill", "S1", 10, 30), new FaultInterval("kill", "S2", 20, 40));
     }
 
     @Test
@@ -33,7 +34,9 @@ class FaultNotesTest {
         at(30, "pause", "end S2, S3");
         at(40, "pause", "end S1");
 
-        assertThat(faults()).containsExactly(new Fault("pause", "S1", 10, 40), new Fault("pause", "S2, S3", 20, 30));
+        assertThat(faults())
+                .containsExactly(
+                        new FaultInterval("pause", "S1", 10, 40), new FaultInterval("pause", "S2, S3", 20, 30));
     }
 
     @Test
@@ -42,7 +45,8 @@ class FaultNotesTest {
         at(20, "pause", "start S2");
         at(30, "pause", "end");
 
-        assertThat(faults()).containsExactly(new Fault("pause", "S1", 10, 30), new Fault("pause", "S2", 20, 30));
+        assertThat(faults())
+                .containsExactly(new FaultInterval("pause", "S1", 10, 30), new FaultInterval("pause", "S2", 20, 30));
     }
 
     @Test
@@ -50,7 +54,7 @@ class FaultNotesTest {
         at(10, "partition-one", "start leader");
         at(20, "partition-one", "end S3");
 
-        assertThat(faults()).containsExactly(new Fault("partition-one", "leader", 10, 20));
+        assertThat(faults()).containsExactly(new FaultInterval("partition-one", "leader", 10, 20));
     }
 
     @Test
@@ -59,7 +63,7 @@ class FaultNotesTest {
         at(20, "heal", Map.of("phase", "healed"));
         at(90, "other", "x");
 
-        assertThat(faults()).contains(new Fault("pause", "S1", 10, 20), new Fault("heal", "", 20, 20));
+        assertThat(faults()).contains(new FaultInterval("pause", "S1", 10, 20), new FaultInterval("heal", "", 20, 20));
     }
 
     @Test
@@ -70,7 +74,7 @@ class FaultNotesTest {
         events.addAll(recorder.history().events());
         at(90, "other", "x");
 
-        assertThat(faults()).contains(new Fault("pause", "S1", 10, 20), new Fault("heal", "", 20, 20));
+        assertThat(faults()).contains(new FaultInterval("pause", "S1", 10, 20), new FaultInterval("heal", "", 20, 20));
     }
 
     @Test
@@ -78,7 +82,7 @@ class FaultNotesTest {
         at(10, "kill", "start S1");
         at(99, "other", "x");
 
-        assertThat(faults()).contains(new Fault("kill", "S1", 10, 99));
+        assertThat(faults()).contains(new FaultInterval("kill", "S1", 10, 99));
     }
 
     @Test
@@ -88,14 +92,14 @@ class FaultNotesTest {
         at(20, "stop-partition", null);
         at(22, "stop-partition", null);
 
-        assertThat(faults()).containsExactly(new Fault("partition", "", 10, 20));
+        assertThat(faults()).containsExactly(new FaultInterval("partition", "", 10, 20));
     }
 
     @Test
     void endWithoutAStartWasInForceFromTheBeginning() {
         at(10, "kill", "end S1");
 
-        assertThat(faults()).containsExactly(new Fault("kill", "S1", 0, 10));
+        assertThat(faults()).containsExactly(new FaultInterval("kill", "S1", 0, 10));
     }
 
     @Test
@@ -106,16 +110,16 @@ class FaultNotesTest {
 
         assertThat(faults())
                 .containsExactly(
-                        new Fault("transfer-leader", "S1 (no-effect)", 10, 10),
-                        new Fault("compact", "17", 20, 20),
-                        new Fault("snapshot-now", "", 30, 30));
+                        new FaultInterval("transfer-leader", "S1 (no-effect)", 10, 10),
+                        new FaultInterval("compact", "17", 20, 20),
+                        new FaultInterval("snapshot-now", "", 30, 30));
     }
 
     private void at(long time, String function, Object value) {
         events.add(new Event(time, Event.NEMESIS, EventType.INFO, function, null, value, null));
     }
 
-    private List<Fault> faults() {
-        return Run.of(new History(events)).faults();
+    private List<FaultInterval> faults() {
+        return PlottedRun.of(new History(events)).faults();
     }
 }

@@ -20,7 +20,7 @@ class PhaseTest {
                 .fault(60, "kill", "end", "S1")
                 .fault(80, "pause", "end", "S2");
 
-        assertThat(Phase.of(Run.of(run.history())))
+        assertThat(Phase.of(PlottedRun.of(run.history())))
                 .extracting(Phase::from, Phase::to, Phase::faults)
                 .containsExactly(
                         tuple(0L, 20L, ""),
@@ -41,7 +41,7 @@ class PhaseTest {
                 .fault(50, "kill", "start", "S1")
                 .fault(100, "kill", "end", "S1");
 
-        assertThat(Phase.of(Run.of(run.history())))
+        assertThat(Phase.of(PlottedRun.of(run.history())))
                 .extracting(Phase::operations, Phase::ok)
                 .containsExactly(tuple(2L, 2L), tuple(3L, 1L));
     }
@@ -56,7 +56,7 @@ class PhaseTest {
                 .fault(50, "kill", "start", "S1")
                 .fault(100, "kill", "end", "S1");
 
-        assertThat(Phase.of(Run.of(run.history())))
+        assertThat(Phase.of(PlottedRun.of(run.history())))
                 .extracting(Phase::longestGapNanos)
                 .containsExactly(35L, 30L);
     }
@@ -65,11 +65,11 @@ class PhaseTest {
     void phaseWithoutSuccessIsOneGap() {
         var run = MadeUpRun.empty().operation(0, 100, 0, INFO);
 
-        assertThat(Phase.of(Run.of(run.history()))).containsExactly(new Phase(0, 100, "", 1, 0, 100));
+        assertThat(Phase.of(PlottedRun.of(run.history()))).containsExactly(new Phase(0, 100, "", 1, 0, 100));
     }
 
     @Test
     void emptyRunHasNoPhase() {
-        assertThat(Phase.of(Run.of(MadeUpRun.empty().history()))).isEmpty();
+        assertThat(Phase.of(PlottedRun.of(MadeUpRun.empty().history()))).isEmpty();
     }
 }

@@ -37,10 +37,10 @@ final class Flattened {
         long first = state.get("firstIndex").getAsLong();
         JsonObject last = state.getAsJsonObject("last");
         if (after.has("terms")) {
-            start(first, last, Fields.objects(after, "terms"));
+            start(first, last, TraceFields.objects(after, "terms"));
         }
         JsonObject effects = line.getAsJsonObject("effects");
-        Fields.objects(effects, "writes").forEach(this::write);
+        TraceFields.objects(effects, "writes").forEach(this::write);
 
         var step = new JsonObject();
         step.add("server", line.get("server"));
@@ -57,7 +57,7 @@ final class Flattened {
         }
         var sent = new JsonArray();
         List.of("messages", "messagesWhenDurable", "snapshotsToSend")
-                .forEach(name -> Fields.objects(effects, name).forEach(message -> sent.add(message(message))));
+                .forEach(name -> TraceFields.objects(effects, name).forEach(message -> sent.add(message(message))));
         step.add("sent", sent);
         text.append(step).append('\n');
     }
@@ -74,7 +74,7 @@ final class Flattened {
     }
 
     private void write(JsonObject write) {
-        for (JsonObject written : Fields.objects(write, "entries")) {
+        for (JsonObject written : TraceFields.objects(write, "entries")) {
             JsonObject entry = position(
                     written.get("index").getAsLong(), written.get("term").getAsLong());
             entry.add("command", written.get("payload"));

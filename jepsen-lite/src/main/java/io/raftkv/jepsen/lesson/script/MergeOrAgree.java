@@ -89,14 +89,14 @@ public final class MergeOrAgree implements Lesson {
                 range -> String.valueOf(range.getKvs(0).getVersion()));
     }
 
-    private static <T extends Mergeable<T>> List<Replica<T>> sites(Scene scene, T value) {
+    private static <T extends Mergeable<T>> List<CrdtReplica<T>> sites(Scene scene, T value) {
         return Stream.of("Site 1", "Site 2", "Site 3")
-                .map(name -> new Replica<>(scene, name, value))
+                .map(name -> new CrdtReplica<>(scene, name, value))
                 .toList();
     }
 
     private static void merge(Scene scene) {
-        List<Replica<GrowingCounter>> sites = sites(scene, GrowingCounter.ZERO);
+        List<CrdtReplica<GrowingCounter>> sites = sites(scene, GrowingCounter.ZERO);
         Client users = scene.hiddenClient("Users");
         clickDuringPartition(scene, sites, users);
         var sum = scene.predict(
@@ -115,7 +115,8 @@ public final class MergeOrAgree implements Lesson {
     }
 
     /** Two likes at site 1, one of which site 2 has heard of, and one like at site 3, which is cut off. */
-    private static <T extends Counter<T>> void clickDuringPartition(Scene scene, List<Replica<T>> sites, Client users) {
+    private static <T extends Counter<T>> void clickDuringPartition(
+            Scene scene, List<CrdtReplica<T>> sites, Client users) {
         scene.cutOff(sites.get(2).name());
         like(scene, sites.get(0), users, 1);
         sites.get(0).tell(sites);
@@ -124,20 +125,20 @@ public final class MergeOrAgree implements Lesson {
         like(scene, sites.get(0), users, 3);
     }
 
-    private static <T extends Counter<T>> void like(Scene scene, Replica<T> site, Client users, long number) {
+    private static <T extends Counter<T>> void like(Scene scene, CrdtReplica<T> site, Client users, long number) {
         site.change("like", counter -> counter.increment(site.name()));
         record(users, "increment", "likes", number);
         scene.pass(A_MOMENT);
     }
 
     /** Compares the likes that site 2 counts with the clicks. */
-    private static <T extends Counter<T>> void judge(Scene scene, List<Replica<T>> sites, Client users) {
+    private static <T extends Counter<T>> void judge(Scene scene, List<CrdtReplica<T>> sites, Client users) {
         Map<String, Long> likes = Map.of("likes", sites.get(1).value().value());
         users.operation("read", null, null, () -> Reply.atOnce(likes), read -> read);
         scene.judge(new SessionChecker(), "increment", "read");
     }
 
-    private static <T extends Mergeable<T>> void tellEachOther(Scene scene, List<Replica<T>> sites) {
+    private static <T extends Mergeable<T>> void tellEachOther(Scene scene, List<CrdtReplica<T>> sites) {
         scene.heal();
         sites.get(0).tell(sites.subList(1, 2));
         scene.pass(A_MOMENT);
@@ -147,7 +148,7 @@ public final class MergeOrAgree implements Lesson {
     }
 
     private static void mergeSets(Scene scene) {
-        List<Replica<ObservedRemoveSet>> sites = sites(scene, ObservedRemoveSet.EMPTY.add("Site 1", "milk"));
+        List<CrdtReplica<ObservedRemoveSet>> sites = sites(scene, ObservedRemoveSet.EMPTY.add("Site 1", "milk"));
         Client anna = scene.hiddenClient("Anna");
         Client eve = scene.hiddenClient("Eve");
         scene.say(
@@ -181,13 +182,13 @@ public final class MergeOrAgree implements Lesson {
         client.operation(function, key, value, () -> Reply.atOnce(value), done -> done);
     }
 
-    private static void recordRead(Client client, Replica<ObservedRemoveSet> site) {
+    private static void recordRead(Client client, CrdtReplica<ObservedRemoveSet> site) {
         client.operation("read", "cart", null, () -> Reply.atOnce(site.value().elements()), List::copyOf);
     }
 
     private static void mistake(Scene scene) {
         scene.say("The same clicks and messages with another counter.");
-        List<Replica<AddingCounter>> sites = sites(scene, AddingCounter.ZERO);
+        List<CrdtReplica<AddingCounter>> sites = sites(scene, AddingCounter.ZERO);
         Client users = scene.hiddenClient("Users");
         clickDuringPartition(scene, sites, users);
         tellEachOther(scene, sites);

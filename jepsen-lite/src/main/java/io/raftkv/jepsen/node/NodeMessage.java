@@ -1,0 +1,63 @@
+package io.raftkv.jepsen.node;
+
+import io.raftkv.jepsen.history.PlainJson;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message of the protocol.
+ *
+ * @param src whom the message names as its sender. A node that forwards a request may leave the client's name there
+ * @param line the message as it was printed, which is passed on unchanged
+ * @param lineNumber its place in the output of its process, from 1; 0 for a message of the tester
+ */
+record NodeMessage(String src, String dest, Body body, String line, long lineNumber) {
+
+    static NodeMessage of(String src, String dest, Body body) {
+        return new NodeMessage(
+                src, dest, body, PlainJson.write(Map.of("src", src, "dest", dest, "body", body.fields())), 0);
+    }
+
+    /**
+     * Reads a line of a node's output.
+     *
+     * @throws ProtocolViolation if it is not a message
+     */
+    static NodeMessage parse(String node, long number, String line) {
+        Object json;
+        try {
+            json = PlainJson.read(line);
+        } catch (IllegalArgumentException malformed) {
+            String hint = line.contains("}{") || line.contains("} {")
+                    ? "expected one message on each line; let only one thread print at a time"
+                    : line.stripLeading().startsWith("{")
+                            ? malformed.getMessage() + ", all on one line; print everything else to standard error"
+                            : "expected a JSON message; print everything else to standard error";
+            throw ProtocolViolation.ofLine(node, number, line, hint);
+        }
+        if (!(json instanceof Map<?, ?> fields)) {
+            throw ProtocolViolation.ofLine(
+                    node, number, line, "expected a JSON object; print everything else to standard error");
+        }
+        try {
+            var envelope = new Body(fields);
+            return new NodeMessage(
+                    envelope.text("src"), envelope.text("dest"), new Body(envelope.object("body")), line, number);
+        } catch (IllegalArgumentException wrong) {
+            throw ProtocolViolation.ofLine(node, number, line, String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    /** The response to this message. */
+    NodeMessage reply(Body answer) {
+        return of(
+                /* src= */ dest,
+                /* dest= */ src,
+                answer.with("in_reply_to", body.fields().get("msg_id")));
+    }
+
+    /** The node that printed this message should have printed something else. */
+    ProtocolViolation violation(String node, @Nullable String expected) {
+        return ProtocolViolation.ofLine(node, lineNumber, line, String.valueOf(expected));
+    }
+}

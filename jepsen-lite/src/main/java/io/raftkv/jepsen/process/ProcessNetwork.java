@@ -1,0 +1,52 @@
+package io.raftkv.jepsen.process;
+
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Link;
+import io.raftkv.raft.sim.LinkConditions;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/** The connections between servers and clients, and their faults. For one thread at a time. */
+interface ProcessNetwork extends AutoCloseable {
+
+    /** The address of this machine on which a server listens. */
+    String host(ServerLocation server);
+
+    /** The URL by which the other servers reach a server and know it as a member. */
+    String peerUrl(ServerLocation server);
+
+    /** The address at which a client reaches a server. Clients are numbered from 0. */
+    InetSocketAddress clientAddress(int client, ServerLocation server);
+
+    /** The address at which the tester itself reaches a server, whatever faults are in force. */
+    InetSocketAddress testerAddress(ServerLocation server);
+
+    /** Words before the command that starts a server; may be empty. */
+    List<String> commandPrefix(ServerLocation server);
+
+    /** JVM flags with which a server finds the others; may be empty. */
+    List<String> jvmFlags(ServerLocation server);
+
+    /** Cuts exactly these links and restores all others. */
+    void cut(Set<Link> links);
+
+    /** Gives each link between servers its conditions. */
+    void setConditions(Function<Link, LinkConditions> conditions);
+
+    /** Delays or loses messages between clients and servers as these faults say, and makes all other links of clients good. */
+    void setClientFaults(List<Fault.ClientLinks> faults);
+
+    /** The reason why links of clients cannot be made bad; empty if they can. */
+    String objectionToClientFaults();
+
+    /** The reason why links cannot be cut; empty if they can. */
+    String objectionToCuts();
+
+    /** The reason why links cannot have these {@code conditions}; empty if they can. */
+    String objection(LinkConditions conditions);
+
+    @Override
+    void close();
+}
