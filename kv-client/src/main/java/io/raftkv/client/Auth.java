@@ -63,7 +63,7 @@ public final class Auth {
     /** Whether users are required. */
     public AuthStatus status() {
         var status = read(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-        return new AuthStatus(Answers.of(status.getHeader()), status.getEnabled(), status.getAuthRevision());
+        return new AuthStatus(ResponseMessages.of(status.getHeader()), status.getEnabled(), status.getAuthRevision());
     }
 
     /** Adds a user, who has no roles yet. */
@@ -126,7 +126,7 @@ public final class Auth {
     /** The names of all users. */
     public Names users() {
         var list = read(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
-        return new Names(Answers.of(list.getHeader()), list.getUsersList());
+        return new Names(ResponseMessages.of(list.getHeader()), list.getUsersList());
     }
 
     /** The roles of a user. */
@@ -134,7 +134,7 @@ public final class Auth {
         var answer = read(
                 AuthGrpc.getUserGetMethod(),
                 AuthUserGetRequest.newBuilder().setName(user).build());
-        return new Names(Answers.of(answer.getHeader()), answer.getRolesList());
+        return new Names(ResponseMessages.of(answer.getHeader()), answer.getRolesList());
     }
 
     /** Adds a role, which has no permissions yet. */
@@ -159,7 +159,7 @@ public final class Auth {
                 AuthGrpc.getRoleGrantPermissionMethod(),
                 AuthRoleGrantPermissionRequest.newBuilder()
                         .setName(role)
-                        .setPerm(Requests.of(permission))
+                        .setPerm(RequestMessages.of(permission))
                         .build(),
                 AuthRoleGrantPermissionResponse::getHeader);
     }
@@ -179,7 +179,7 @@ public final class Auth {
     /** The names of all roles. */
     public Names roles() {
         var list = read(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
-        return new Names(Answers.of(list.getHeader()), list.getRolesList());
+        return new Names(ResponseMessages.of(list.getHeader()), list.getRolesList());
     }
 
     /** The permissions of a role. */
@@ -188,15 +188,15 @@ public final class Auth {
                 AuthGrpc.getRoleGetMethod(),
                 AuthRoleGetRequest.newBuilder().setRole(role).build());
         return new Permissions(
-                Answers.of(answer.getHeader()),
-                answer.getPermList().stream().map(Answers::of).toList());
+                ResponseMessages.of(answer.getHeader()),
+                answer.getPermList().stream().map(ResponseMessages::of).toList());
     }
 
     private <Q, A> Header change(MethodDescriptor<Q, A> method, Q request, Function<A, ResponseHeader> header) {
-        return Answers.of(header.apply(Blocking.join(client.send(method, request, Kind.WRITE))));
+        return ResponseMessages.of(header.apply(Blocking.join(client.send(method, request, RequestKind.WRITE))));
     }
 
     private <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
-        return Blocking.join(client.send(method, request, Kind.READ));
+        return Blocking.join(client.send(method, request, RequestKind.READ));
     }
 }

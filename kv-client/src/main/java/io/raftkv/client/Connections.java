@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * by many threads.
  */
 final class Connections implements AutoCloseable {
-    private final List<Connection> connections;
+    private final List<EndpointChannel> connections;
     private final ClientEnvironment environment;
     private final long dialNanos;
     private final AtomicInteger current = new AtomicInteger();
     private final @Nullable Login login;
 
     private Connections(
-            List<Connection> connections, ClientEnvironment environment, long dialNanos, @Nullable Login login) {
+            List<EndpointChannel> connections, ClientEnvironment environment, long dialNanos, @Nullable Login login) {
         this.environment = environment;
         this.connections = connections;
         this.dialNanos = dialNanos;
@@ -31,7 +31,7 @@ final class Connections implements AutoCloseable {
     static Connections to(KvClientConfig config, ClientEnvironment environment) {
         var anonymous = new Connections(
                 config.endpoints().stream()
-                        .map(endpoint -> new Connection(endpoint, config, environment))
+                        .map(endpoint -> new EndpointChannel(endpoint, config, environment))
                         .toList(),
                 environment,
                 config.dialTimeout().toNanos(),
@@ -109,9 +109,9 @@ final class Connections implements AutoCloseable {
                 .filter(connection -> connection.endpoint().equals(endpoint))
                 .findFirst()
                 .map(connection -> new Connections(List.of(connection), environment, dialNanos, login))
-                .orElseThrow(() ->
-                        new IllegalArgumentException("endpoint " + endpoint + " is not one of this client's endpoints: "
-                                + connections.stream().map(Connection::endpoint).toList()));
+                .orElseThrow(() -> new IllegalArgumentException("endpoint " + endpoint
+                        + " is not one of this client's endpoints: "
+                        + connections.stream().map(EndpointChannel::endpoint).toList()));
     }
 
     /** Switches from {@code failed} to the next endpoint, unless another call has already done so. */
@@ -138,6 +138,6 @@ final class Connections implements AutoCloseable {
     /** Fails all open calls at once. */
     @Override
     public void close() {
-        connections.forEach(Connection::close);
+        connections.forEach(EndpointChannel::close);
     }
 }

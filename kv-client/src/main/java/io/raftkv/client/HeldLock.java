@@ -24,9 +24,9 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final KvClient client;
-    private final Line.Turn turn;
+    private final LockQueue.Turn turn;
 
-    HeldLock(KvClient client, Line.Turn turn) {
+    HeldLock(KvClient client, LockQueue.Turn turn) {
         this.client = client;
         this.turn = turn;
         Thread.ofVirtual().name("lock " + turn.name()).start(this::guard);

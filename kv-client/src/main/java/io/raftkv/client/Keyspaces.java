@@ -155,7 +155,7 @@ public final class Keyspaces {
                 .setMachine(machine)
                 .setRestart(restart)
                 .build();
-        return List.copyOf(Blocking.join(client.send(KeyspacesGrpc.getOkToStopMethod(), request, Kind.READ))
+        return List.copyOf(Blocking.join(client.send(KeyspacesGrpc.getOkToStopMethod(), request, RequestKind.READ))
                 .getObstaclesList());
     }
 
@@ -179,7 +179,8 @@ public final class Keyspaces {
     /** Like {@link #status(String)}, with the rates. An empty name means all keyspaces. */
     public KeyspaceOverview overview(String name) {
         var request = KeyspaceStatusRequest.newBuilder().setName(name).build();
-        return KeyspaceOverview.of(Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, Kind.READ)));
+        return KeyspaceOverview.of(
+                Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, RequestKind.READ)));
     }
 
     /** Like {@link #overview}, with the alarms, for which the cluster asks all its machines. */
@@ -188,18 +189,19 @@ public final class Keyspaces {
                 .setName(name)
                 .setWithAlarms(true)
                 .build();
-        return KeyspaceOverview.of(Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, Kind.READ)));
+        return KeyspaceOverview.of(
+                Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, RequestKind.READ)));
     }
 
     /** Like {@link #overview}, as far as one machine knows. Needs no majority, and may be out of date. */
     public KeyspaceOverview localOverview(String name) {
         var request = KeyspaceStatusRequest.newBuilder().setName(name).build();
         return KeyspaceOverview.of(
-                Blocking.join(client.send(KeyspacesGrpc.getLocalStatusMethod(), request, Kind.LOCAL_READ)));
+                Blocking.join(client.send(KeyspacesGrpc.getLocalStatusMethod(), request, RequestKind.LOCAL_READ)));
     }
 
     private <Q> List<String> change(MethodDescriptor<Q, KeyspacePlan> method, Q request) {
-        return List.copyOf(Blocking.join(client.send(method, request, isDryRun ? Kind.READ : Kind.WRITE))
+        return List.copyOf(Blocking.join(client.send(method, request, isDryRun ? RequestKind.READ : RequestKind.WRITE))
                 .getStepsList());
     }
 }

@@ -104,7 +104,8 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #get(Get)}, without blocking. */
     public CompletableFuture<GetResult> getAsync(Get get) {
-        return send(KVGrpc.getRangeMethod(), Requests.of(get), Kind.of(get)).thenApply(Answers::of);
+        return send(KVGrpc.getRangeMethod(), RequestMessages.of(get), RequestKind.of(get))
+                .thenApply(ResponseMessages::of);
     }
 
     /**
@@ -126,19 +127,19 @@ public final class KvClient implements AutoCloseable {
     }
 
     GetResult get(Get get, CallOptions options) {
-        return Answers.of(Blocking.join(UnaryCall.start(
+        return ResponseMessages.of(Blocking.join(UnaryCall.start(
                 connections,
                 KVGrpc.getRangeMethod(),
-                Requests.of(get),
-                Kind.of(get),
+                RequestMessages.of(get),
+                RequestKind.of(get),
                 options,
                 config.requestTimeout())));
     }
 
     /** Executes a transaction that only reads. */
     TxnResult read(Txn reads, CallOptions options) {
-        return Answers.of(Blocking.join(UnaryCall.start(
-                connections, TXN, Requests.of(reads), Kind.of(reads), options, config.requestTimeout())));
+        return ResponseMessages.of(Blocking.join(UnaryCall.start(
+                connections, TXN, RequestMessages.of(reads), RequestKind.of(reads), options, config.requestTimeout())));
     }
 
     /** Writes one pair. */
@@ -153,7 +154,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #put(Put)}, without blocking. */
     public CompletableFuture<PutResult> putAsync(Put put) {
-        return write(KVGrpc.getPutMethod(), Requests.of(put), put).thenApply(Answers::of);
+        return write(KVGrpc.getPutMethod(), RequestMessages.of(put), put).thenApply(ResponseMessages::of);
     }
 
     /** Deletes the keys of a range. */
@@ -168,7 +169,8 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #delete(Delete)}, without blocking. */
     public CompletableFuture<DeleteResult> deleteAsync(Delete delete) {
-        return write(KVGrpc.getDeleteRangeMethod(), Requests.of(delete), delete).thenApply(Answers::of);
+        return write(KVGrpc.getDeleteRangeMethod(), RequestMessages.of(delete), delete)
+                .thenApply(ResponseMessages::of);
     }
 
     /** Evaluates the compares and executes one of the two lists of operations, atomically. */
@@ -178,10 +180,10 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #txn(Txn)}, without blocking. */
     public CompletableFuture<TxnResult> txnAsync(Txn txn) {
-        return write(TXN, Requests.of(txn), txn).thenApply(Answers::of);
+        return write(TXN, RequestMessages.of(txn), txn).thenApply(ResponseMessages::of);
     }
 
-    CompletableFuture<TxnResponse> txn(TxnRequest request, Kind kind) {
+    CompletableFuture<TxnResponse> txn(TxnRequest request, RequestKind kind) {
         return send(TXN, request, kind);
     }
 
@@ -252,7 +254,7 @@ public final class KvClient implements AutoCloseable {
      * @throws InterruptedException if this thread was interrupted; it then no longer waits for the lock
      */
     public HeldLock lock(String name, Duration ttl) throws InterruptedException {
-        return new Line(this, name).lock(ttl);
+        return new LockQueue(this, name).lock(ttl);
     }
 
     /**
@@ -265,7 +267,7 @@ public final class KvClient implements AutoCloseable {
      * @throws InterruptedException if this thread was interrupted; it then no longer waits for the lock
      */
     public @Nullable HeldLock tryLock(String name, Duration ttl, Duration limit) throws InterruptedException {
-        return new Line(this, name).tryLock(ttl, limit);
+        return new LockQueue(this, name).tryLock(ttl, limit);
     }
 
     /**
@@ -278,12 +280,12 @@ public final class KvClient implements AutoCloseable {
      * @throws InterruptedException if this thread was interrupted; it is then no longer a candidate
      */
     public Leadership campaign(String election, String value, Duration ttl) throws InterruptedException {
-        return new Line(this, election).campaign(ByteString.copyFromUtf8(value), ttl);
+        return new LockQueue(this, election).campaign(ByteString.copyFromUtf8(value), ttl);
     }
 
     /** The leader of an election, with its value; null if there is none. */
     public @Nullable KeyValue leader(String election) {
-        return get(Line.first(election)).first();
+        return get(LockQueue.first(election)).first();
     }
 
     /** Observes the leaders of an election. */
@@ -321,7 +323,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     private CompletableFuture<CompactResult> compact(CompactionRequest request) {
-        return send(KVGrpc.getCompactMethod(), request, Kind.WRITE).thenApply(Answers::of);
+        return send(KVGrpc.getCompactMethod(), request, RequestKind.WRITE).thenApply(ResponseMessages::of);
     }
 
     /** The members of the cluster, confirmed by a quorum. */
@@ -332,7 +334,8 @@ public final class KvClient implements AutoCloseable {
     /** Like {@link #memberList()}, without blocking. */
     public CompletableFuture<MemberList> memberListAsync() {
         var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-        return send(ClusterGrpc.getMemberListMethod(), request, Kind.READ).thenApply(Answers::of);
+        return send(ClusterGrpc.getMemberListMethod(), request, RequestKind.READ)
+                .thenApply(ResponseMessages::of);
     }
 
     /**
@@ -348,7 +351,7 @@ public final class KvClient implements AutoCloseable {
     /** Like {@link #memberList(Endpoint)}, without blocking. */
     public CompletableFuture<MemberList> memberListAsync(Endpoint endpoint) {
         return ask(endpoint, ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
-                .thenApply(Answers::of);
+                .thenApply(ResponseMessages::of);
     }
 
     /**
@@ -367,7 +370,8 @@ public final class KvClient implements AutoCloseable {
                 .addAllPeerURLs(peerUrls)
                 .setIsLearner(role == Member.Role.LEARNER)
                 .build();
-        return send(ClusterGrpc.getMemberAddMethod(), request, Kind.WRITE).thenApply(Answers::of);
+        return send(ClusterGrpc.getMemberAddMethod(), request, RequestKind.WRITE)
+                .thenApply(ResponseMessages::of);
     }
 
     /** Removes a member permanently and returns the remaining ones. */
@@ -378,8 +382,8 @@ public final class KvClient implements AutoCloseable {
     /** Like {@link #memberRemove}, without blocking. */
     public CompletableFuture<MemberList> memberRemoveAsync(long id) {
         var request = MemberRemoveRequest.newBuilder().setID(id).build();
-        return send(ClusterGrpc.getMemberRemoveMethod(), request, Kind.WRITE)
-                .thenApply(answer -> Answers.of(answer.getHeader(), answer.getMembersList()));
+        return send(ClusterGrpc.getMemberRemoveMethod(), request, RequestKind.WRITE)
+                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
     }
 
     /**
@@ -397,8 +401,8 @@ public final class KvClient implements AutoCloseable {
                 .setID(id)
                 .addAllPeerURLs(peerUrls)
                 .build();
-        return send(ClusterGrpc.getMemberUpdateMethod(), request, Kind.WRITE)
-                .thenApply(answer -> Answers.of(answer.getHeader(), answer.getMembersList()));
+        return send(ClusterGrpc.getMemberUpdateMethod(), request, RequestKind.WRITE)
+                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
     }
 
     /** Turns a learner that has caught up into a voter. */
@@ -409,8 +413,8 @@ public final class KvClient implements AutoCloseable {
     /** Like {@link #memberPromote}, without blocking. */
     public CompletableFuture<MemberList> memberPromoteAsync(long id) {
         var request = MemberPromoteRequest.newBuilder().setID(id).build();
-        return send(ClusterGrpc.getMemberPromoteMethod(), request, Kind.WRITE)
-                .thenApply(answer -> Answers.of(answer.getHeader(), answer.getMembersList()));
+        return send(ClusterGrpc.getMemberPromoteMethod(), request, RequestKind.WRITE)
+                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
     }
 
     /**
@@ -430,7 +434,7 @@ public final class KvClient implements AutoCloseable {
                         connections.only(leader),
                         MaintenanceGrpc.getMoveLeaderMethod(),
                         MoveLeaderRequest.newBuilder().setTargetID(target).build(),
-                        Kind.WRITE,
+                        RequestKind.WRITE,
                         config.requestTimeout())
                 .thenAccept(moved -> {});
     }
@@ -449,7 +453,7 @@ public final class KvClient implements AutoCloseable {
     /** Like {@link #status}, without blocking. */
     public CompletableFuture<MemberStatus> statusAsync(Endpoint endpoint) {
         return ask(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-                .thenApply(Answers::of);
+                .thenApply(ResponseMessages::of);
     }
 
     /** The active alarms of the cluster. */
@@ -459,7 +463,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #alarmList}, without blocking. */
     public CompletableFuture<AlarmList> alarmListAsync() {
-        return listAlarms().thenApply(Answers::of);
+        return listAlarms().thenApply(ResponseMessages::of);
     }
 
     /** Clears all alarms, and returns them. If its cause remains, an alarm returns. */
@@ -482,7 +486,7 @@ public final class KvClient implements AutoCloseable {
             var chosen = active.toBuilder().clearAlarms();
             CompletableFuture<?> cleared = CompletableFuture.completedFuture(null);
             for (var alarm : active.getAlarmsList()) {
-                if (isChosen.test(Answers.of(alarm.getAlarm()))) {
+                if (isChosen.test(ResponseMessages.of(alarm.getAlarm()))) {
                     chosen.addAlarms(alarm);
                     var request = AlarmRequest.newBuilder()
                             .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
@@ -490,15 +494,15 @@ public final class KvClient implements AutoCloseable {
                             .setAlarmValue(alarm.getAlarmValue())
                             .build();
                     cleared = cleared.thenCompose(
-                            before -> send(MaintenanceGrpc.getAlarmMethod(), request, Kind.REPEATABLE_WRITE));
+                            before -> send(MaintenanceGrpc.getAlarmMethod(), request, RequestKind.REPEATABLE_WRITE));
                 }
             }
-            return cleared.thenApply(all -> Answers.of(chosen.build()));
+            return cleared.thenApply(all -> ResponseMessages.of(chosen.build()));
         });
     }
 
     private CompletableFuture<AlarmResponse> listAlarms() {
-        return send(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance(), Kind.READ);
+        return send(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance(), RequestKind.READ);
     }
 
     /**
@@ -531,12 +535,12 @@ public final class KvClient implements AutoCloseable {
     /** Like {@link #hashKv}, without blocking. */
     public CompletableFuture<HashKvResult> hashKvAsync(Endpoint endpoint, long revision) {
         var request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return ask(endpoint, MaintenanceGrpc.getHashKVMethod(), request).thenApply(Answers::of);
+        return ask(endpoint, MaintenanceGrpc.getHashKVMethod(), request).thenApply(ResponseMessages::of);
     }
 
     /** Sends a request once, to one server. */
     private <Q, A> CompletableFuture<A> ask(Endpoint endpoint, MethodDescriptor<Q, A> method, Q request) {
-        return UnaryCall.start(connections.only(endpoint), method, request, Kind.PROBE, config.requestTimeout());
+        return UnaryCall.start(connections.only(endpoint), method, request, RequestKind.PROBE, config.requestTimeout());
     }
 
     /**
@@ -569,7 +573,7 @@ public final class KvClient implements AutoCloseable {
     private <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request, Op op) {
         return session != null && canBeAnsweredAgain(op)
                 ? session.write(method, request)
-                : send(method, request, Kind.of(op));
+                : send(method, request, RequestKind.of(op));
     }
 
     /**
@@ -588,11 +592,11 @@ public final class KvClient implements AutoCloseable {
         };
     }
 
-    <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, Kind kind) {
+    <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, RequestKind kind) {
         return send(method, request, kind, config.requestTimeout());
     }
 
-    <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, Kind kind, Duration timeout) {
+    <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, RequestKind kind, Duration timeout) {
         return UnaryCall.start(connections, method, request, kind, timeout);
     }
 

@@ -28,7 +28,7 @@ public final class LeaderObserver implements AutoCloseable {
      */
     public KeyValue next() throws InterruptedException {
         while (true) {
-            var result = client.get(Line.first(election));
+            var result = client.get(LockQueue.first(election));
             var leader = result.first();
             if (leader != null && !leader.equals(told)) {
                 told = leader;

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 /** The leadership after a won election. Other clients can read its value. {@link #close()} resigns. */
 public final class Leadership extends HeldLock {
 
-    Leadership(KvClient client, Line.Turn turn) {
+    Leadership(KvClient client, LockQueue.Turn turn) {
         super(client, turn);
     }
 

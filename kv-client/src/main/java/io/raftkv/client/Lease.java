@@ -95,7 +95,7 @@ public final class Lease implements AutoCloseable {
     void end(String reason) {
         if (lost.complete(reason)) {
             try {
-                Blocking.join(leases.revoke(id, Kind.REPEATABLE_WRITE));
+                Blocking.join(leases.revoke(id, RequestKind.REPEATABLE_WRITE));
             } catch (KvException unreachableOrGone) {
                 // The lease has already ended or will soon expire.
             }

@@ -36,8 +36,8 @@ public final class Leases {
     public CompletableFuture<LeaseGrantResult> grantAsync(Duration ttl) {
         long seconds = ttl.plusSeconds(1).minusNanos(1).toSeconds();
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
-        return client.send(LeaseGrpc.getLeaseGrantMethod(), request, Kind.REPEATABLE_WRITE)
-                .thenApply(Answers::of);
+        return client.send(LeaseGrpc.getLeaseGrantMethod(), request, RequestKind.REPEATABLE_WRITE)
+                .thenApply(ResponseMessages::of);
     }
 
     /**
@@ -51,7 +51,7 @@ public final class Leases {
 
     /** Like {@link #revoke}, without blocking. */
     public CompletableFuture<Void> revokeAsync(long id) {
-        return revoke(id, Kind.WRITE).thenAccept(revoked -> {});
+        return revoke(id, RequestKind.WRITE).thenAccept(revoked -> {});
     }
 
     /** Like {@link #revoke}, and returns which member answered and the revision. */
@@ -61,12 +61,12 @@ public final class Leases {
 
     /** Like {@link #revokeForResult}, without blocking. */
     public CompletableFuture<LeaseRevokeResult> revokeForResultAsync(long id) {
-        return revoke(id, Kind.WRITE);
+        return revoke(id, RequestKind.WRITE);
     }
 
-    CompletableFuture<LeaseRevokeResult> revoke(long id, Kind kind) {
+    CompletableFuture<LeaseRevokeResult> revoke(long id, RequestKind kind) {
         var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-        return client.send(LeaseGrpc.getLeaseRevokeMethod(), request, kind).thenApply(Answers::of);
+        return client.send(LeaseGrpc.getLeaseRevokeMethod(), request, kind).thenApply(ResponseMessages::of);
     }
 
     /**
@@ -98,12 +98,12 @@ public final class Leases {
     CompletableFuture<LeaseKeepAliveResult> keepAliveWithin(long id, Duration limit) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
         var timeout = limit.compareTo(client.requestTimeout()) < 0 ? limit : client.requestTimeout();
-        return client.send(LeaseGrpc.getLeaseKeepAliveMethod(), request, Kind.REPEATABLE_WRITE, timeout)
+        return client.send(LeaseGrpc.getLeaseKeepAliveMethod(), request, RequestKind.REPEATABLE_WRITE, timeout)
                 .thenApply(answer -> {
                     if (answer.getTTL() <= 0) {
                         throw new RequestRefusedException("etcdserver: requested lease not found", "NOT_FOUND", null);
                     }
-                    return Answers.of(answer);
+                    return ResponseMessages.of(answer);
                 });
     }
 
@@ -119,8 +119,8 @@ public final class Leases {
     public CompletableFuture<LeaseTimeToLiveResult> timeToLiveAsync(long id) {
         var request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-        return client.send(LeaseGrpc.getLeaseTimeToLiveMethod(), request, Kind.READ)
-                .thenApply(Answers::of);
+        return client.send(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RequestKind.READ)
+                .thenApply(ResponseMessages::of);
     }
 
     /** Lists all leases. */
@@ -130,7 +130,7 @@ public final class Leases {
 
     /** Like {@link #list}, without blocking. */
     public CompletableFuture<LeaseListResult> listAsync() {
-        return client.send(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), Kind.READ)
-                .thenApply(Answers::of);
+        return client.send(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), RequestKind.READ)
+                .thenApply(ResponseMessages::of);
     }
 }

@@ -67,7 +67,7 @@ final class Login {
                 .setName(credentials.user())
                 .setPassword(credentials.password())
                 .build();
-        return UnaryCall.start(connections, AuthGrpc.getAuthenticateMethod(), request, Kind.READ, timeout)
+        return UnaryCall.start(connections, AuthGrpc.getAuthenticateMethod(), request, RequestKind.READ, timeout)
                 .thenApply(AuthenticateResponse::getToken)
                 .exceptionally(failure -> {
                     var cause = causeOf(failure);

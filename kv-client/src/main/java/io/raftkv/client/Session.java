@@ -57,7 +57,7 @@ final class Session {
         var timeLeft = Duration.ofNanos(Math.max(1, deadline - connections.now()));
         var write = numbers == null ? null : numbers.begin();
         if (numbers == null || write == null) {
-            return UnaryCall.start(connections, method, request, Kind.WRITE, timeLeft);
+            return UnaryCall.start(connections, method, request, RequestKind.WRITE, timeLeft);
         }
         return UnaryCall.startInSession(connections, method, request, write.header(), timeLeft)
                 .whenComplete((answer, failure) -> numbers.end(write.number()))
@@ -88,7 +88,7 @@ final class Session {
                             connections,
                             SessionGrpc.getOpenMethod(),
                             OpenSessionRequest.getDefaultInstance(),
-                            Kind.REPEATABLE_WRITE,
+                            RequestKind.REPEATABLE_WRITE,
                             timeout.dividedBy(2))
                     .handle((opened, failure) -> opened == null ? noneBecauseOf(failure) : new Numbers(opened.getId()));
         }

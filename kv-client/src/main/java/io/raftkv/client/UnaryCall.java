@@ -39,7 +39,7 @@ final class UnaryCall<Q, A> {
     private final Connections connections;
     private final MethodDescriptor<Q, A> method;
     private final Q request;
-    private final Kind kind;
+    private final RequestKind kind;
     private final @Nullable String writeOfSession;
     private final CallOptions options;
     private final Duration timeout;
@@ -59,7 +59,7 @@ final class UnaryCall<Q, A> {
             Connections connections,
             MethodDescriptor<Q, A> method,
             Q request,
-            Kind kind,
+            RequestKind kind,
             @Nullable String writeOfSession,
             CallOptions options,
             Duration timeout) {
@@ -79,7 +79,7 @@ final class UnaryCall<Q, A> {
      * when the timeout has elapsed.
      */
     static <Q, A> CompletableFuture<A> start(
-            Connections connections, MethodDescriptor<Q, A> method, Q request, Kind kind, Duration timeout) {
+            Connections connections, MethodDescriptor<Q, A> method, Q request, RequestKind kind, Duration timeout) {
         return start(connections, method, request, kind, CallOptions.DEFAULT, timeout);
     }
 
@@ -88,7 +88,7 @@ final class UnaryCall<Q, A> {
             Connections connections,
             MethodDescriptor<Q, A> method,
             Q request,
-            Kind kind,
+            RequestKind kind,
             CallOptions options,
             Duration timeout) {
         var call = new UnaryCall<>(connections, method, request, kind, null, options, timeout);
@@ -103,8 +103,8 @@ final class UnaryCall<Q, A> {
      */
     static <Q, A> CompletableFuture<A> startInSession(
             Connections connections, MethodDescriptor<Q, A> method, Q request, String write, Duration timeout) {
-        var call =
-                new UnaryCall<>(connections, method, request, Kind.SESSION_WRITE, write, CallOptions.DEFAULT, timeout);
+        var call = new UnaryCall<>(
+                connections, method, request, RequestKind.SESSION_WRITE, write, CallOptions.DEFAULT, timeout);
         call.attempt();
         return call.result;
     }
@@ -165,7 +165,7 @@ final class UnaryCall<Q, A> {
         call.sendMessage(request);
         call.halfClose();
         // Only after the start: a cancelled call could no longer be started. A probe has no other server to turn to.
-        if (kind != Kind.PROBE && channel.getState(false) != ConnectivityState.READY) {
+        if (kind != RequestKind.PROBE && channel.getState(false) != ConnectivityState.READY) {
             connections.cancelUnlessConnected(call, departure);
         }
     }
@@ -200,7 +200,7 @@ final class UnaryCall<Q, A> {
         if (lastFailure.isEmpty() || !isCutShort) {
             lastFailure = connections.describe(position, failure, departure);
         }
-        boolean lacksSpace = departure.isWithoutEffect() && kind != Kind.PROBE;
+        boolean lacksSpace = departure.isWithoutEffect() && kind != RequestKind.PROBE;
         boolean othersUntried = (!departure.isPossible() || lacksSpace) && attempts < connections.size();
         long delay = othersUntried ? 0 : backoff.nextNanos();
         boolean timeLeft = delay < deadline - connections.now();
@@ -233,7 +233,7 @@ final class UnaryCall<Q, A> {
     private KvException exception(Verdict verdict, Endpoint endpoint, Status failure) {
         String code = failure.getCode().name();
         Throwable cause = failure.asException();
-        boolean isDoubtful = mayBeDone && kind == Kind.SESSION_WRITE && !Session.isOutcome(failure);
+        boolean isDoubtful = mayBeDone && kind == RequestKind.SESSION_WRITE && !Session.isOutcome(failure);
         if (verdict == Verdict.REFUSED && !isDoubtful) {
             return new RequestRefusedException(FailureText.ofRefusal(endpoint, failure), code, cause);
         }

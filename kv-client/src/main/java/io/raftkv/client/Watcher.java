@@ -158,7 +158,7 @@ public final class Watcher implements AutoCloseable {
     private synchronized void connect(String token) {
         if (end == null) {
             stream = new Stream(connections.current(), token);
-            stream.start(Requests.of(watch, next));
+            stream.start(RequestMessages.of(watch, next));
         }
     }
 
@@ -265,7 +265,7 @@ public final class Watcher implements AutoCloseable {
                             : new RequestRefusedException(textOf(response.getCancelReason()), "CANCELLED", null));
             return;
         }
-        var header = Answers.of(response.getHeader());
+        var header = ResponseMessages.of(response.getHeader());
         if (response.getCreated()) {
             check(from, header);
         } else if (seen().isOtherCluster(header)) {
@@ -322,7 +322,7 @@ public final class Watcher implements AutoCloseable {
         List<CompletableFuture<Long>> progress = List.of();
         synchronized (this) {
             if (response.getEventsCount() > 0) {
-                var events = Answers.of(response);
+                var events = ResponseMessages.of(response);
                 var last = events.events().getLast();
                 next = last.pair().modRevision() + 1;
                 arrived.add(events);
@@ -447,8 +447,9 @@ public final class Watcher implements AutoCloseable {
 
         CompletableFuture<GetResult> read(Get get) {
             var server = connections.only(connections.endpoint(position));
-            return UnaryCall.start(server, KVGrpc.getRangeMethod(), Requests.of(get), Kind.READ, patience())
-                    .thenApply(Answers::of);
+            return UnaryCall.start(
+                            server, KVGrpc.getRangeMethod(), RequestMessages.of(get), RequestKind.READ, patience())
+                    .thenApply(ResponseMessages::of);
         }
 
         /** Leaves time for another server. */

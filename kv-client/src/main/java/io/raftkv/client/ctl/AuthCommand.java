@@ -3,40 +3,20 @@ package io.raftkv.client.ctl;
 import io.raftkv.client.Auth;
 import io.raftkv.client.RequestRefusedException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl auth ...}. */
 @Command(name = "auth", description = "Decides whether clients need a user.")
-final class AuthCommand implements Runnable {
+final class AuthCommand extends Subcommand {
     private static final String ROOT = "root";
     private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
     private static final String ROLE_EXISTS = "etcdserver: role name already exists";
-
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    AuthCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
-    }
 
     @Command(
             description =
                     "Requires a user for each request. Add the user root before. It gets the role root, which may do"
                             + " everything, if it does not have it yet.")
     int enable() {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).done("Authentication Enabled", enable(client.auth()));
-        }
-        return 0;
+        return print((client, format) -> format.done("Authentication Enabled", enable(client.auth())));
     }
 
     private static io.raftkv.client.Header enable(Auth auth) {
@@ -60,18 +40,12 @@ final class AuthCommand implements Runnable {
 
     @Command(description = "Lets everybody do everything. The users and roles remain.")
     int disable() {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE)
-                    .done("Authentication Disabled", client.auth().disable());
-        }
-        return 0;
+        return print((client, format) ->
+                format.done("Authentication Disabled", client.auth().disable()));
     }
 
     @Command(description = "Says whether clients need a user.")
     int status() {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).authStatus(client.auth().status());
-        }
-        return 0;
+        return print((client, format) -> format.authStatus(client.auth().status()));
     }
 }

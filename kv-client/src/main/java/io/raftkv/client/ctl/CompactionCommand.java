@@ -7,8 +7,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code kvctl compaction}. */
 @Command(name = "compaction", description = "Discards the history before a revision.")
-final class CompactionCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
+final class CompactionCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "REVISION", description = "The oldest revision that can still be read afterwards.")
     private long revision;
@@ -16,20 +15,16 @@ final class CompactionCommand implements Callable<Integer> {
     @Option(names = "--physical", description = "Wait until the space is free.")
     private boolean physical;
 
-    CompactionCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() {
-        try (var client = kvctl.connect()) {
+        try (var client = kvctl().connect()) {
             if (physical) {
                 client.compactPhysically(revision);
             } else {
                 client.compact(revision);
             }
         }
-        kvctl.out().println("compacted revision " + revision);
+        kvctl().out().println("compacted revision " + revision);
         return 0;
     }
 }

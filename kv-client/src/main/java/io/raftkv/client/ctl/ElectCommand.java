@@ -4,26 +4,20 @@ import io.raftkv.client.Get;
 import io.raftkv.client.GetResult;
 import io.raftkv.client.Header;
 import io.raftkv.client.KvClient;
+import io.raftkv.client.ctl.format.OutputFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl elect}. */
 @Command(
         name = "elect",
         description = "Takes part in an election and leads until this command is ended, or shows who leads.")
-final class ElectCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class ElectCommand extends Subcommand implements Callable<Integer> {
 
     @Option(
             names = {"-l", "--listen"},
@@ -43,17 +37,12 @@ final class ElectCommand implements Callable<Integer> {
     @Parameters(index = "1", arity = "0..1", paramLabel = "PROPOSAL", description = "The value that others see.")
     private @Nullable String proposal;
 
-    ElectCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         if (listen == (proposal != null)) {
-            throw new ParameterException(
-                    spec.commandLine(), listen ? "--listen takes no PROPOSAL" : "missing PROPOSAL, or --listen");
+            throw badUsage(listen ? "--listen takes no PROPOSAL" : "missing PROPOSAL, or --listen");
         }
-        try (var client = kvctl.connect()) {
+        try (var client = kvctl().connect()) {
             return proposal == null ? listen(client) : campaign(client, proposal);
         }
     }
@@ -76,11 +65,11 @@ final class ElectCommand implements Callable<Integer> {
     }
 
     private String text(String word) {
-        return kvctl.text(word, spec.commandLine());
+        return kvctl().text(word, spec.commandLine());
     }
 
     private void print(GetResult leader) {
-        kvctl.format(Style.SIMPLE).get(leader, Format.Shown.PAIRS);
-        kvctl.out().flush();
+        kvctl().format(Style.SIMPLE).get(leader, OutputFormat.Shown.PAIRS);
+        kvctl().out().flush();
     }
 }

@@ -2,46 +2,34 @@ package io.raftkv.client.ctl;
 
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.format.EndpointHash;
+import io.raftkv.client.ctl.format.EndpointHealth;
+import io.raftkv.client.ctl.format.EndpointStatus;
+import io.raftkv.client.ctl.format.OutputFormat;
 import java.util.ArrayList;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl endpoint ...}. */
 @Command(name = "endpoint", description = "Shows the state of the server at each endpoint.")
-final class EndpointCommand implements Runnable {
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    EndpointCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
-    }
+final class EndpointCommand extends Subcommand {
 
     @Command(
             description =
                     "Checks whether each server is healthy: whether it answers a linearizable read, for which it needs"
                             + " a leader and a majority, and whether the cluster has no alarm.")
     int health(@Mixin ClusterEndpoints endpoints) {
-        var checked = new HealthCheck(kvctl).of(endpoints.of(kvctl));
-        kvctl.format(Style.SIMPLE).health(checked);
+        var checked = new EndpointHealthCheck(kvctl()).of(endpoints.of(kvctl()));
+        kvctl().format(Style.SIMPLE).health(checked);
         return checked.stream().allMatch(EndpointHealth::isHealthy) ? 0 : 1;
     }
 
     @Command(description = "Prints the status of each server. 'kvctl status' shows the main columns as a table.")
     int status(@Mixin ClusterEndpoints endpoints) {
         var answered = new ArrayList<EndpointStatus>();
-        var all = endpoints.of(kvctl);
-        try (var client = kvctl.connect(all)) {
+        var all = endpoints.of(kvctl());
+        try (var client = kvctl().connect(all)) {
             for (var status : StatusCommand.statuses(client)) {
                 switch (status) {
                     case EndpointStatus.Answered answer -> answered.add(answer);
@@ -49,7 +37,7 @@ final class EndpointCommand implements Runnable {
                 }
             }
         }
-        kvctl.format(Style.SIMPLE).status(answered, Format.Columns.ALL);
+        kvctl().format(Style.SIMPLE).status(answered, OutputFormat.Columns.ALL);
         return answered.size() == all.size() ? 0 : 1;
     }
 
@@ -66,8 +54,8 @@ final class EndpointCommand implements Runnable {
                             description = "The revision to hash. Default: the current one of each server")
                     long revision) {
         var hashes = new ArrayList<EndpointHash>();
-        var all = endpoints.of(kvctl);
-        try (var client = kvctl.connect(all)) {
+        var all = endpoints.of(kvctl());
+        try (var client = kvctl().connect(all)) {
             for (var endpoint : all) {
                 try {
                     hashes.add(new EndpointHash(endpoint, client.hashKv(endpoint, revision)));
@@ -76,13 +64,11 @@ final class EndpointCommand implements Runnable {
                 }
             }
         }
-        kvctl.format(Style.SIMPLE).hashes(hashes);
+        kvctl().format(Style.SIMPLE).hashes(hashes);
         return hashes.size() == all.size() ? 0 : 1;
     }
 
     private void failed(String what, Endpoint endpoint, String reason) {
-        spec.commandLine()
-                .getErr()
-                .println("Failed to get the " + what + " of endpoint " + endpoint + " (" + reason + ")");
+        err().println("Failed to get the " + what + " of endpoint " + endpoint + " (" + reason + ")");
     }
 }

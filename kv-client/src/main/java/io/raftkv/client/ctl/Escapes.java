@@ -1,46 +1,16 @@
 package io.raftkv.client.ctl;
 
-import com.google.protobuf.ByteString;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
+import io.raftkv.client.ctl.format.ControlCharacters;
 
 /**
  * Turns text from users and servers into one line that cannot control a terminal. A part of {@code kvctl}, not of the
  * library's interface.
  */
 public final class Escapes {
-    private static final HexFormat BYTES = HexFormat.of().withPrefix("\\x");
-
     private Escapes() {}
 
     /** The text, with each control character as its bytes, such as {@code \x1b}. */
     public static String of(String text) {
-        var line = new StringBuilder();
-        text.codePoints().forEach(each -> append(line, each));
-        return line.toString();
-    }
-
-    /** Like {@link #of(String)}. If the bytes are not UTF-8, all except ASCII are escaped. */
-    static String of(ByteString bytes) {
-        if (bytes.isValidUtf8()) {
-            return of(bytes.toStringUtf8());
-        }
-        var line = new StringBuilder();
-        for (byte each : bytes) {
-            if (each < 0) {
-                line.append(BYTES.formatHex(new byte[] {each}));
-            } else {
-                append(line, each);
-            }
-        }
-        return line.toString();
-    }
-
-    private static void append(StringBuilder line, int character) {
-        switch (Character.getType(character)) {
-            case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR ->
-                line.append(BYTES.formatHex(Character.toString(character).getBytes(StandardCharsets.UTF_8)));
-            default -> line.appendCodePoint(character);
-        }
+        return ControlCharacters.escape(text);
     }
 }

@@ -3,58 +3,46 @@ package io.raftkv.client.ctl;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.WatchEvents;
+import io.raftkv.client.ctl.format.TableCells;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl history}. */
 @Command(
         name = "history",
         description = "Prints the versions and deletions of a key that are still stored, with their revisions, oldest"
                 + " first. The formats json and fields are those of 'watch'.")
-final class HistoryCommand implements Callable<Integer> {
+final class HistoryCommand extends Subcommand implements Callable<Integer> {
     private static final List<String> HEADINGS = List.of("REVISION", "TYPE", "VERSION", "LEASE", "VALUE");
 
-    private final Kvctl kvctl;
     private final List<List<String>> rows = new ArrayList<>();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";
 
-    HistoryCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         long compacted;
-        try (var client = kvctl.connect()) {
-            compacted = new KeyHistory(client, ByteString.copyFrom(key, kvctl.words()), this::print).read();
+        try (var client = kvctl().connect()) {
+            compacted = new KeyHistory(client, ByteString.copyFrom(key, kvctl().words()), this::print).read();
         }
-        if (kvctl.style() == Style.TABLE) {
-            kvctl.println(new Table(HEADINGS, rows).toString().stripTrailing());
+        if (kvctl().style() == Style.TABLE) {
+            kvctl().println(new Table(HEADINGS, rows).toString().stripTrailing());
         }
         if (compacted > 0) {
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "kvctl history: the compaction at revision " + compacted + " has discarded anything older");
+            err().println("kvctl history: the compaction at revision " + compacted + " has discarded anything older");
         }
         return 0;
     }
 
     private void print(WatchEvents events) {
-        switch (kvctl.style()) {
-            case JSON, FIELDS -> kvctl.format(Style.JSON).events(events);
+        switch (kvctl().style()) {
+            case JSON, FIELDS -> kvctl().format(Style.JSON).events(events);
             case TABLE -> events.events().forEach(event -> rows.add(row(event)));
-            case null, default -> events.events().forEach(event -> kvctl.println(line(event)));
+            case null, default -> events.events().forEach(event -> kvctl().println(line(event)));
         }
     }
 
@@ -62,7 +50,7 @@ final class HistoryCommand implements Callable<Integer> {
         var start = event.pair().modRevision() + " " + event.type();
         return event.type() == WatchEvent.Type.DELETE
                 ? start
-                : start + " " + kvctl.printable(event.pair().value());
+                : start + " " + kvctl().printable(event.pair().value());
     }
 
     private List<String> row(WatchEvent event) {
@@ -71,7 +59,7 @@ final class HistoryCommand implements Callable<Integer> {
                 Long.toString(pair.modRevision()),
                 event.type().name(),
                 event.type() == WatchEvent.Type.DELETE ? "" : Long.toString(pair.version()),
-                pair.lease() == 0 ? "" : Cells.lease(pair.lease()),
-                kvctl.printable(pair.value()));
+                pair.lease() == 0 ? "" : TableCells.lease(pair.lease()),
+                kvctl().printable(pair.value()));
     }
 }

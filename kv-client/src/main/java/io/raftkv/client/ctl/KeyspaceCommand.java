@@ -5,6 +5,7 @@ import io.raftkv.client.Keyspaces;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.UnavailableException;
+import io.raftkv.client.ctl.format.Sizes;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.function.Function;
@@ -13,18 +14,16 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code kvctl keyspace ...}. */
 @Command(
         name = "keyspace",
         description = "Adds, changes, moves, restores and removes keyspaces. These commands ignore --keyspace.")
-final class KeyspaceCommand implements Runnable {
+final class KeyspaceCommand extends Subcommand {
     static final String NAME = "The name of the keyspace.";
     private static final String MACHINE = "The name or hexadecimal id of a member.";
     static final String REPLICAS = "The number of machines that have its data, from 1 to 7.";
@@ -35,11 +34,6 @@ final class KeyspaceCommand implements Runnable {
             "Start it with a copy of the users and roles of the first keyspace. Without this,"
                     + " it is open to everyone.";
     static final String NO_WAIT = "Return at once. The cluster finishes the work by itself.";
-
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     /** The option of all commands that change something. */
     static final class DryRun {
@@ -57,7 +51,7 @@ final class KeyspaceCommand implements Runnable {
             if (text.equals("default")) {
                 return 0L;
             }
-            long bytes = HumanBytes.parse(text);
+            long bytes = Sizes.parse(text);
             if (bytes <= 0) {
                 throw new TypeConversionException("\"" + text + "\" is not a positive size such as 500MB or 2GiB");
             }
@@ -69,19 +63,10 @@ final class KeyspaceCommand implements Runnable {
         }
     }
 
-    private KeyspaceCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
-    static CommandLine of(Kvctl kvctl) {
-        return new CommandLine(new KeyspaceCommand(kvctl))
-                .addSubcommand(new KeyspaceRestoreCommand(kvctl))
-                .addSubcommand(new KeyspaceRecoverCommand(kvctl));
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
+    static CommandLine of() {
+        return new CommandLine(new KeyspaceCommand())
+                .addSubcommand(new KeyspaceRestoreCommand())
+                .addSubcommand(new KeyspaceRecoverCommand());
     }
 
     @Command(description = "Adds a keyspace, and returns when it serves.")
@@ -103,14 +88,14 @@ final class KeyspaceCommand implements Runnable {
             @Mixin DryRun dryRun)
             throws InterruptedException {
         check("add", replicas, rate);
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             if (change(
                     client,
                     dryRun,
                     all -> copiesAuth
                             ? all.addWithAuth(name, replicas, quota, rate)
                             : all.add(name, replicas, quota, rate))) {
-                output().done(progress(client).untilServing(name, kvctl.timeout()));
+                output().done(progress(client).untilServing(name, kvctl().timeout()));
             }
         }
         return 0;
@@ -130,7 +115,7 @@ final class KeyspaceCommand implements Runnable {
             throw usage("set", "give at least one of --quota, --rate and --replicas");
         }
         check("set", replicas, rate);
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             if (change(client, dryRun, all -> all.set(name, replicas, quota, rate)) && replicas != null && !noWait) {
                 output().done(progress(client).untilResized(name));
             }
@@ -149,8 +134,8 @@ final class KeyspaceCommand implements Runnable {
 
     @Command(description = "Lists the keyspaces, except the first one.")
     int list() {
-        try (var client = kvctl.connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl, Style.SIMPLE).list(overview(client, ""));
+        try (var client = kvctl().connectToFirstKeyspace()) {
+            new KeyspaceOutput(kvctl(), Style.SIMPLE).list(overview(client, ""));
         }
         return 0;
     }
@@ -159,8 +144,8 @@ final class KeyspaceCommand implements Runnable {
     int status(
             @Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "", description = "Default: all")
                     String name) {
-        try (var client = kvctl.connectToFirstKeyspace()) {
-            new KeyspaceOutput(kvctl, Style.TABLE).status(overview(client, name));
+        try (var client = kvctl().connectToFirstKeyspace()) {
+            new KeyspaceOutput(kvctl(), Style.TABLE).status(overview(client, name));
         }
         return 0;
     }
@@ -175,10 +160,8 @@ final class KeyspaceCommand implements Runnable {
             } catch (KvException neither) {
                 throw noMajority;
             }
-            spec.commandLine()
-                    .getErr()
-                    .println("WARNING: no majority of the members answers. This is the local state of one"
-                            + " machine, and may be out of date; see kvctl diagnose");
+            err().println("WARNING: no majority of the members answers. This is the local state of one"
+                    + " machine, and may be out of date; see kvctl diagnose");
             return local;
         }
     }
@@ -195,7 +178,7 @@ final class KeyspaceCommand implements Runnable {
         if (!dryRun.isOn && !name.equals(confirmed)) {
             throw usage("remove", "this deletes all data of " + name + "; if you are sure, add --confirm " + name);
         }
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             if (change(client, dryRun, all -> all.remove(name))) {
                 output().done("Keyspace " + name + " removed");
             }
@@ -216,7 +199,7 @@ final class KeyspaceCommand implements Runnable {
             @Option(names = "--no-wait", description = NO_WAIT) boolean noWait,
             @Mixin DryRun dryRun)
             throws InterruptedException {
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             if (change(client, dryRun, all -> all.move(name, from, to)) && !noWait) {
                 output().done(progress(client).untilMoved(name, to));
             }
@@ -235,7 +218,7 @@ final class KeyspaceCommand implements Runnable {
             @Option(names = "--no-wait", description = NO_WAIT) boolean noWait,
             @Mixin DryRun dryRun)
             throws InterruptedException {
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             if (change(client, dryRun, all -> shrinks ? all.drainToShrink(machine) : all.drain(machine)) && !noWait) {
                 output().done(progress(client).untilDrained(machine));
             }
@@ -245,7 +228,7 @@ final class KeyspaceCommand implements Runnable {
 
     @Command(description = "Lets a drained machine have replicas again.")
     int undrain(@Parameters(paramLabel = "MACHINE", description = MACHINE) String machine, @Mixin DryRun dryRun) {
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             change(client, dryRun, all -> all.undrain(machine));
         }
         return 0;
@@ -261,11 +244,11 @@ final class KeyspaceCommand implements Runnable {
     }
 
     private KeyspaceOutput output() {
-        return new KeyspaceOutput(kvctl, Style.SIMPLE);
+        return new KeyspaceOutput(kvctl(), Style.SIMPLE);
     }
 
     private KeyspaceProgress progress(KvClient client) {
-        PrintWriter errors = spec.commandLine().getErr();
+        PrintWriter errors = err();
         return new KeyspaceProgress(client.keyspaces(), note -> errors.println(Escapes.of(note)));
     }
 

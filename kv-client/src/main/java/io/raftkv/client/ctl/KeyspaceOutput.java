@@ -5,6 +5,7 @@ import io.raftkv.client.KeyspaceList.Keyspace;
 import io.raftkv.client.KeyspaceList.Machine;
 import io.raftkv.client.KeyspaceList.Replica;
 import io.raftkv.client.KeyspaceOverview;
+import io.raftkv.client.ctl.format.EtcdJson;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +22,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
     /** What a change leads to. */
     void steps(List<String> steps) {
         switch (style()) {
-            case JSON -> kvctl.println(Json.of(json -> json.strings("steps", steps)));
+            case JSON -> kvctl.println(EtcdJson.of(json -> json.strings("steps", steps)));
             case FIELDS -> steps.forEach(step -> field("Step", step));
             case SIMPLE, TABLE -> steps.forEach(step -> kvctl.println(Escapes.of(step)));
         }
@@ -36,7 +37,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
 
     void list(KeyspaceOverview all) {
         if (style() == Style.JSON) {
-            kvctl.println(Json.of(json -> writeKeyspaces(json, all)));
+            kvctl.println(EtcdJson.of(json -> writeKeyspaces(json, all)));
         } else {
             print(
                     KEYSPACE,
@@ -47,7 +48,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
     void status(KeyspaceOverview overview) {
         KeyspaceList all = overview.list();
         if (style() == Style.JSON) {
-            kvctl.println(Json.of(
+            kvctl.println(EtcdJson.of(
                     json -> writeKeyspaces(json, overview).objects("machines", all.machines(), KeyspaceOutput::write)));
             return;
         }
@@ -81,7 +82,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
     }
 
     private void field(String name, String value) {
-        kvctl.println(Json.quote(name) + " : " + Json.quote(value));
+        kvctl.println(EtcdJson.quote(name) + " : " + EtcdJson.quote(value));
     }
 
     private static List<String> row(Keyspace keyspace, KeyspaceOverview all) {
@@ -114,11 +115,11 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
         return all.rates().getOrDefault(keyspace.name(), 0);
     }
 
-    private static Json writeKeyspaces(Json json, KeyspaceOverview all) {
+    private static EtcdJson writeKeyspaces(EtcdJson json, KeyspaceOverview all) {
         return json.objects("keyspaces", all.list().keyspaces(), (each, its) -> write(each, its, all));
     }
 
-    private static void write(Json json, Keyspace keyspace, KeyspaceOverview all) {
+    private static void write(EtcdJson json, Keyspace keyspace, KeyspaceOverview all) {
         json.string("name", keyspace.name())
                 .string("condition", conditionOf(keyspace, all))
                 .number("wanted_replicas", keyspace.wantedReplicas())
@@ -134,7 +135,7 @@ record KeyspaceOutput(Kvctl kvctl, Style usual) {
                 .strings("notes", keyspace.notes());
     }
 
-    private static void write(Json json, Machine machine) {
+    private static void write(EtcdJson json, Machine machine) {
         json.hex("id", machine.id())
                 .string("name", machine.name())
                 .string("health", machine.health())

@@ -17,25 +17,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl keyspace recover}. */
 @Command(
         name = "recover",
         description = "Replaces a keyspace that has lost its majority for good by one with all that the best surviving"
                 + " replica has in its log. Writes that only the lost replicas had are gone then.")
-final class KeyspaceRecoverCommand implements Callable<Integer> {
+final class KeyspaceRecoverCommand extends Subcommand implements Callable<Integer> {
     /** A replica that runs, with the term of its last entry. */
     private record Survivor(String machine, Endpoint endpoint, Backups.Log log) {}
-
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "NAME", description = KeyspaceCommand.NAME)
     private String name = "";
@@ -52,25 +44,19 @@ final class KeyspaceRecoverCommand implements Callable<Integer> {
     @Mixin
     private RestoreFlags flags = new RestoreFlags();
 
-    KeyspaceRecoverCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         if (!flags.isDryRun() && !name.equals(confirmed)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "this gives up the other replicas of " + name
-                            + ", which may have later writes; if they are lost for good, add --confirm " + name);
+            throw badUsage("this gives up the other replicas of " + name
+                    + ", which may have later writes; if they are lost for good, add --confirm " + name);
         }
         var target = new Backups.Target(
                 name, Backups.Existing.REPLACE_IF_WITHOUT_MAJORITY, null, null, null, flags.addedRevisions());
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             var status = client.keyspaces().status(name);
             client.backups().dryRun(target);
             Survivor best = best(survivors(client, status));
-            new KeyspaceOutput(kvctl, Style.SIMPLE)
+            new KeyspaceOutput(kvctl(), Style.SIMPLE)
                     .steps(List.of(name + ": take the log on " + best.machine() + ", up to entry "
                             + best.log().lastIndex() + "; "
                             + (best.log().lastIndex() - best.log().appliedIndex())
@@ -83,14 +69,14 @@ final class KeyspaceRecoverCommand implements Callable<Integer> {
                         direct.backups().snapshot(best.endpoint(), name, Backups.Source.ANY, output);
                     }
                 }
-                flags.restore(kvctl, client, target, file, spec.commandLine().getErr());
+                flags.restore(kvctl(), client, target, file, err());
             } finally {
                 Files.delete(file);
             }
             return 0;
         } catch (IOException e) {
             throw new LostException("cannot keep a snapshot in " + System.getProperty("java.io.tmpdir") + ": "
-                    + SnapshotCommand.reason(e));
+                    + SnapshotCommands.reason(e));
         }
     }
 
@@ -117,7 +103,7 @@ final class KeyspaceRecoverCommand implements Callable<Integer> {
                         .flatMap(each -> each.endpoint().stream());
                 survivors.add(find(
                         replica,
-                        Stream.concat(own, kvctl.endpoints().stream())
+                        Stream.concat(own, kvctl().endpoints().stream())
                                 .distinct()
                                 .toList()));
             }
@@ -169,6 +155,6 @@ final class KeyspaceRecoverCommand implements Callable<Integer> {
     }
 
     private KvClient connect(Endpoint endpoint) {
-        return kvctl.connectToFirstKeyspace(List.of(endpoint));
+        return kvctl().connectToFirstKeyspace(List.of(endpoint));
     }
 }

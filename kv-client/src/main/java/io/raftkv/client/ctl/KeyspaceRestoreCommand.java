@@ -9,22 +9,15 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl keyspace restore}. */
 @Command(
         name = "restore",
         description =
                 "Adds a keyspace with the keys, revisions, leases and users of a snapshot, which may be that of an etcd.")
-final class KeyspaceRestoreCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class KeyspaceRestoreCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name that it gets.")
     private String name = "";
@@ -57,38 +50,31 @@ final class KeyspaceRestoreCommand implements Callable<Integer> {
     @Mixin
     private RestoreFlags flags = new RestoreFlags();
 
-    KeyspaceRestoreCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         if (name.equals(BackupCatalog.FIRST)) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw badUsage(
                     "restoring default creates a new cluster: use 'kvutl snapshot restore', or choose another name");
         }
         if (replaced != null && !replaced.equals(name)) {
-            throw new ParameterException(spec.commandLine(), "--replace must repeat the name " + name);
+            throw badUsage("--replace must repeat the name " + name);
         }
         if (Files.isDirectory(file)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    file + " is a directory; name a snapshot in it, such as " + file.resolve("KEYSPACE.db"));
+            throw badUsage(file + " is a directory; name a snapshot in it, such as " + file.resolve("KEYSPACE.db"));
         }
         var existing = replaced == null ? Backups.Existing.KEEP : Backups.Existing.REPLACE;
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             flags.restore(
-                    kvctl,
+                    kvctl(),
                     client,
                     new Backups.Target(name, existing, replicas, quota, rate, flags.addedRevisions()),
                     file,
-                    spec.commandLine().getErr());
+                    err());
             return 0;
         } catch (NoSuchFileException missing) {
             throw new LostException("cannot read " + file + ": no such file");
         } catch (IOException e) {
-            throw new LostException("cannot read " + file + ": " + SnapshotCommand.reason(e));
+            throw new LostException("cannot read " + file + ": " + SnapshotCommands.reason(e));
         }
     }
 }

@@ -10,6 +10,14 @@ import io.raftkv.client.OutcomeUnknownException;
 import io.raftkv.client.ServerPort;
 import io.raftkv.client.TlsConfig;
 import io.raftkv.client.ctl.apply.ApplyCommand;
+import io.raftkv.client.ctl.format.ByteFormat;
+import io.raftkv.client.ctl.format.ControlCharacters;
+import io.raftkv.client.ctl.format.Durations;
+import io.raftkv.client.ctl.format.FieldsFormat;
+import io.raftkv.client.ctl.format.JsonFormat;
+import io.raftkv.client.ctl.format.OutputFormat;
+import io.raftkv.client.ctl.format.SimpleFormat;
+import io.raftkv.client.ctl.format.TableFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -170,33 +178,33 @@ public final class Kvctl {
         var errors = new PrintWriter(err, true, StandardCharsets.UTF_8);
         var kvctl = new Kvctl(line.charset(), in, out);
         int code = new CommandLine(kvctl)
-                .addSubcommand(new PutCommand(kvctl))
-                .addSubcommand(new GetCommand(kvctl))
-                .addSubcommand(new DelCommand(kvctl))
-                .addSubcommand(new TxnCommand(kvctl))
-                .addSubcommand(new WatchCommand(kvctl))
-                .addSubcommand(new HistoryCommand(kvctl))
-                .addSubcommand(new UndoCommand(kvctl))
-                .addSubcommand(new LeaseCommand(kvctl))
-                .addSubcommand(new LockCommand(kvctl))
-                .addSubcommand(new ElectCommand(kvctl))
-                .addSubcommand(new CompactionCommand(kvctl))
-                .addSubcommand(new StatusCommand(kvctl))
-                .addSubcommand(new DiagnoseCommand(kvctl))
-                .addSubcommand(new EndpointCommand(kvctl))
-                .addSubcommand(new AlarmCommand(kvctl))
-                .addSubcommand(new DefragCommand(kvctl))
-                .addSubcommand(new MembersCommand(kvctl))
-                .addSubcommand(new MemberCommand(kvctl))
-                .addSubcommand(new MoveLeaderCommand(kvctl))
-                .addSubcommand(KeyspaceCommand.of(kvctl))
-                .addSubcommand(SnapshotCommand.of(kvctl))
-                .addSubcommand(new UserCommand(kvctl))
-                .addSubcommand(new RoleCommand(kvctl))
-                .addSubcommand(new AuthCommand(kvctl))
+                .addSubcommand(new PutCommand())
+                .addSubcommand(new GetCommand())
+                .addSubcommand(new DelCommand())
+                .addSubcommand(new TxnCommand())
+                .addSubcommand(new WatchKeysCommand())
+                .addSubcommand(new HistoryCommand())
+                .addSubcommand(new UndoCommand())
+                .addSubcommand(new LeaseCommand())
+                .addSubcommand(new LockCommand())
+                .addSubcommand(new ElectCommand())
+                .addSubcommand(new CompactionCommand())
+                .addSubcommand(new StatusCommand())
+                .addSubcommand(new DiagnoseClusterCommand())
+                .addSubcommand(new EndpointCommand())
+                .addSubcommand(new AlarmCommand())
+                .addSubcommand(new DefragCommand())
+                .addSubcommand(new MembersCommand())
+                .addSubcommand(new MemberCommand())
+                .addSubcommand(new MoveLeaderCommand())
+                .addSubcommand(KeyspaceCommand.of())
+                .addSubcommand(SnapshotCommands.of())
+                .addSubcommand(new UserCommand())
+                .addSubcommand(new RoleCommand())
+                .addSubcommand(new AuthCommand())
                 .addSubcommand(new ApplyCommand(kvctl::endpoints, kvctl::connectAs, in))
                 .addSubcommand(ApplyCommand.diff(kvctl::endpoints, kvctl::connectAs, in))
-                .addSubcommand(new MakeMirrorCommand(kvctl))
+                .addSubcommand(new MakeMirrorCommand())
                 .addSubcommand(new VersionCommand())
                 .addSubcommand(new CommandLine.HelpCommand())
                 .registerConverter(Endpoint.class, Kvctl::endpoint)
@@ -353,12 +361,12 @@ public final class Kvctl {
 
     /** A key or a value as part of a line. */
     String printable(ByteString bytes) {
-        return Escapes.of(hex ? Text.HEX.of(bytes) : bytes);
+        return ControlCharacters.escape(hex ? ByteFormat.HEX.of(bytes) : bytes);
     }
 
     /** The requested format, or {@code otherwise} if none was requested. */
-    Format format(Style otherwise) {
-        Text text = hex ? Text.HEX : Text.RAW;
+    OutputFormat format(Style otherwise) {
+        ByteFormat text = hex ? ByteFormat.HEX : ByteFormat.RAW;
         return switch (style == null ? otherwise : style) {
             case SIMPLE -> new SimpleFormat(out, text);
             case TABLE -> new TableFormat(out, text);

@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /**
@@ -18,27 +16,18 @@ import picocli.CommandLine.Unmatched;
  * write a server's data. The start script says where it is.
  */
 @Command(description = "Runs the command of 'kvutl snapshot' with this name; see its --help.")
-final class KvutlCommand implements Callable<Integer> {
+final class KvutlCommand extends Subcommand implements Callable<Integer> {
     /** The system property with the path of {@code kvutl}. */
     private static final String PATH = "raftkv.kvutl";
-
-    private final Kvctl kvctl;
 
     @Unmatched
     private final List<String> arguments = new ArrayList<>();
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    KvutlCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         var all = new ArrayList<String>();
-        if (kvctl.style() != null) {
-            all.add("--write-out=" + kvctl.style());
+        if (kvctl().style() != null) {
+            all.add("--write-out=" + kvctl().style());
         }
         all.addAll(arguments);
         return run(List.of("snapshot", spec.name()), all, spec.commandLine());

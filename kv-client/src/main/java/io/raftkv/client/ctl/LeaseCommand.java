@@ -2,70 +2,43 @@ package io.raftkv.client.ctl;
 
 import io.raftkv.client.KvException;
 import io.raftkv.client.Leases;
+import io.raftkv.client.ctl.format.TableCells;
+import io.raftkv.client.ctl.syntax.LeaseId;
 import java.time.Duration;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl lease ...}. */
 @Command(name = "lease", description = "Manages leases. Keys that are attached to a lease are deleted when it ends.")
-final class LeaseCommand implements Runnable {
+final class LeaseCommand extends Subcommand {
     private static final String ID = "The lease, as 'lease grant' prints it.";
 
     /** The delay after a failed renewal. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    LeaseCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
-    }
-
     @Command(description = "Grants a lease.")
     int grant(
             @Parameters(paramLabel = "TTL", description = "How long it lives without a renewal, in seconds.")
                     long ttl) {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).granted(client.leases().grant(Duration.ofSeconds(ttl)));
-        }
-        return 0;
+        return print((client, format) -> format.granted(client.leases().grant(Duration.ofSeconds(ttl))));
     }
 
     @Command(description = "Ends a lease and deletes its keys.")
     int revoke(@Parameters(paramLabel = "ID", converter = LeaseId.class, description = ID) long id) {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).revoked(id, client.leases().revokeForResult(id));
-        }
-        return 0;
+        return print((client, format) -> format.revoked(id, client.leases().revokeForResult(id)));
     }
 
     @Command(description = "Says how long a lease still lives.")
     int timetolive(
             @Parameters(paramLabel = "ID", converter = LeaseId.class, description = ID) long id,
             @Option(names = "--keys", description = "Print the attached keys, too.") boolean keys) {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).timeToLive(client.leases().timeToLive(id), keys);
-        }
-        return 0;
+        return print((client, format) -> format.timeToLive(client.leases().timeToLive(id), keys));
     }
 
     @Command(description = "Lists all leases.")
     int list() {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).leases(client.leases().list());
-        }
-        return 0;
+        return print((client, format) -> format.leases(client.leases().list()));
     }
 
     @Command(name = "keep-alive", description = "Renews a lease until this command ends.")
@@ -73,16 +46,14 @@ final class LeaseCommand implements Runnable {
             @Parameters(paramLabel = "ID", converter = LeaseId.class, description = ID) long id,
             @Option(names = "--once", description = "Renew the lease only once.") boolean once)
             throws InterruptedException {
-        try (var client = kvctl.connect()) {
+        try (var client = kvctl().connect()) {
             var ttl = renew(client.leases(), id);
             if (!once) {
                 renewUntilEnded(client.leases(), id, ttl);
-                kvctl.format(Style.SIMPLE).ended(id);
-                if (kvctl.style() == Style.JSON || kvctl.style() == Style.FIELDS) {
+                kvctl().format(Style.SIMPLE).ended(id);
+                if (kvctl().style() == Style.JSON || kvctl().style() == Style.FIELDS) {
                     // These formats print only renewals.
-                    spec.commandLine()
-                            .getErr()
-                            .println("kvctl lease keep-alive: lease " + Cells.lease(id) + " expired or revoked");
+                    err().println("kvctl lease keep-alive: lease " + TableCells.lease(id) + " expired or revoked");
                 }
             }
         }
@@ -109,7 +80,7 @@ final class LeaseCommand implements Runnable {
                     return;
                 }
                 if (Duration.ofNanos(System.nanoTime() - renewedNanos).compareTo(ttl) >= 0) {
-                    throw new LostException("lease " + Cells.lease(id)
+                    throw new LostException("lease " + TableCells.lease(id)
                             + " could not be renewed in time, and may have expired: " + failed.getMessage());
                 }
                 delay = PAUSE;
@@ -119,7 +90,7 @@ final class LeaseCommand implements Runnable {
 
     private Duration renew(Leases leases, long id) {
         var renewed = leases.keepAliveForResult(id);
-        kvctl.format(Style.SIMPLE).keptAlive(renewed);
+        kvctl().format(Style.SIMPLE).keptAlive(renewed);
         return renewed.ttl();
     }
 }

@@ -4,6 +4,7 @@ import io.raftkv.client.Get;
 import io.raftkv.client.HeldLock;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.Txn;
+import io.raftkv.client.ctl.format.OutputFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl lock}. */
 @Command(
@@ -32,14 +31,9 @@ import picocli.CommandLine.Spec;
             "If the lock is lost, or its lease is about to expire, kvctl stops the program and the processes that it"
                     + " has started, with SIGTERM and then SIGKILL, and exits with status 1."
         })
-final class LockCommand implements Callable<Integer> {
+final class LockCommand extends Subcommand implements Callable<Integer> {
     private static final long MIN_STOP_MILLIS = 200;
     private static final long MAX_STOP_MILLIS = 5_000;
-
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--ttl",
@@ -57,19 +51,15 @@ final class LockCommand implements Callable<Integer> {
             description = "The program and its arguments. Write -- before it if there are flags among them.")
     private List<String> command = List.of();
 
-    LockCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
-        try (var client = kvctl.connect();
-                var lock = client.lock(kvctl.text(name, spec.commandLine()), Duration.ofSeconds(ttl))) {
+        try (var client = kvctl().connect();
+                var lock = client.lock(kvctl().text(name, spec.commandLine()), Duration.ofSeconds(ttl))) {
             if (!command.isEmpty()) {
                 return run(client, lock);
             }
-            kvctl.format(Style.SIMPLE).get(client.get(Get.of(lock.key())), Format.Shown.PAIRS);
-            kvctl.out().flush();
+            kvctl().format(Style.SIMPLE).get(client.get(Get.of(lock.key())), OutputFormat.Shown.PAIRS);
+            kvctl().out().flush();
             return LostException.awaitLoss(lock, "the lock " + name + " was lost");
         }
     }
@@ -82,7 +72,7 @@ final class LockCommand implements Callable<Integer> {
             awaitEnoughTime(lock);
             var processes = new ProcessTree(
                     Map.of("ETCD_LOCK_KEY", lock.key().toStringUtf8(), "ETCD_LOCK_REV", Long.toString(lock.token())),
-                    environment -> new TrailingCommand(spec, command).start(environment, kvctl.words()));
+                    environment -> new TrailingCommand(spec, command).start(environment, kvctl().words()));
             return supervise(client, lock, processes);
         } finally {
             done.complete(null);
@@ -123,9 +113,7 @@ final class LockCommand implements Callable<Integer> {
             outcome = "the program was stopped";
         }
         // Not an exception, because after a signal the process ends before the exception would be printed.
-        spec.commandLine()
-                .getErr()
-                .println("kvctl lock: the lock " + name + " was lost, because " + reason + "; " + outcome);
+        err().println("kvctl lock: the lock " + name + " was lost, because " + reason + "; " + outcome);
         // Releasing an expired lease sends no request, which would wait for the unreachable cluster.
         await(lock.lost(), stopTime());
         return 1;

@@ -13,11 +13,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl make-mirror}. */
 @Command(
@@ -25,10 +22,8 @@ import picocli.CommandLine.Spec;
         description =
                 "Copies the keys of the cluster at --endpoints to another cluster, and then every change, until this"
                         + " command is ended. Both can also be an etcd. Prints the number of copied changes every 30 s.")
-final class MakeMirrorCommand implements Callable<Integer> {
+final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
-
-    private final Kvctl kvctl;
 
     @Parameters(
             paramLabel = "DESTINATION",
@@ -95,42 +90,30 @@ final class MakeMirrorCommand implements Callable<Integer> {
             description = "Maximum number of keys in a transaction of the destination. Default: ${DEFAULT-VALUE}")
     private int maxOperations;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    MakeMirrorCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         if (noNewPrefix && newPrefix != null) {
-            throw new ParameterException(spec.commandLine(), "use either --dest-prefix or --no-dest-prefix");
+            throw badUsage("use either --dest-prefix or --no-dest-prefix");
         }
         if (revision < 0 || maxOperations < 1) {
-            throw new ParameterException(
-                    spec.commandLine(), "--rev must not be negative, and --max-txn-ops at least 1");
+            throw badUsage("--rev must not be negative, and --max-txn-ops at least 1");
         }
-        var from = ByteString.copyFrom(prefix, kvctl.words());
-        var to = newPrefix == null ? from : ByteString.copyFrom(newPrefix, kvctl.words());
-        try (var source = kvctl.connect();
-                var target = kvctl.connect(destination, destinationTls(), destinationUser(), destinationKeyspace)) {
+        var from = ByteString.copyFrom(prefix, kvctl().words());
+        var to = newPrefix == null ? from : ByteString.copyFrom(newPrefix, kvctl().words());
+        try (var source = kvctl().connect();
+                var target = kvctl().connect(destination, destinationTls(), destinationUser(), destinationKeyspace)) {
             var mirror = new Mirror(source, target, from, noNewPrefix ? ByteString.EMPTY : to, maxOperations);
             if (mirror.copiesItself()) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        "the destination is the same cluster, and each copy would be copied again; use another"
-                                + " --dest-prefix");
+                throw badUsage("the destination is the same cluster, and each copy would be copied again; use another"
+                        + " --dest-prefix");
             }
             Thread.ofPlatform().daemon().name("report").start(() -> report(mirror));
             if (revision > 0) {
                 mirror.followFrom(revision);
             } else {
                 var copied = mirror.copyAll();
-                spec.commandLine()
-                        .getErr()
-                        .println("copied " + mirror.total() + " keys at revision " + copied.revision()
-                                + ", now following changes");
+                err().println("copied " + mirror.total() + " keys at revision " + copied.revision()
+                        + ", now following changes");
                 mirror.followAfter(copied);
             }
             return 0;
@@ -142,12 +125,12 @@ final class MakeMirrorCommand implements Callable<Integer> {
     }
 
     private @Nullable Credentials destinationUser() {
-        return user == null || user.isEmpty() ? null : kvctl.credentials("--dest-user", user, password);
+        return user == null || user.isEmpty() ? null : kvctl().credentials("--dest-user", user, password);
     }
 
     private Optional<TlsConfig> destinationTls() {
         if ((certificate == null) != (privateKey == null)) {
-            throw new ParameterException(spec.commandLine(), "--dest-cert and --dest-key must be used together");
+            throw badUsage("--dest-cert and --dest-key must be used together");
         }
         if (trustedCa == null && certificate == null && mayBeInsecure) {
             return Optional.empty();
@@ -160,8 +143,8 @@ final class MakeMirrorCommand implements Callable<Integer> {
     private void report(Mirror mirror) {
         while (true) {
             LockSupport.parkNanos(REPORT_INTERVAL.toNanos());
-            kvctl.out().println(mirror.total());
-            kvctl.out().flush();
+            kvctl().out().println(mirror.total());
+            kvctl().out().flush();
         }
     }
 }

@@ -15,31 +15,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl member ...}. */
 @Command(name = "member", description = "Adds, removes and changes members of the cluster.")
-final class MemberCommand implements Runnable {
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    MemberCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
-    }
+final class MemberCommand extends Subcommand {
 
     @Command(description = "Lists the members. 'kvctl members' shows them as a table.")
     int list() {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).members(client.memberList());
-        }
-        return 0;
+        return print((client, format) -> format.members(client.memberList()));
     }
 
     @Command(
@@ -58,7 +41,7 @@ final class MemberCommand implements Runnable {
             throws InterruptedException {
         long deadline = System.nanoTime() + (wait == null ? 0 : wait.toNanos());
         var told = new HashSet<String>();
-        try (var client = kvctl.connectToFirstKeyspace()) {
+        try (var client = kvctl().connectToFirstKeyspace()) {
             while (true) {
                 List<String> obstacles;
                 try {
@@ -67,13 +50,10 @@ final class MemberCommand implements Runnable {
                     obstacles = List.of("the cluster cannot tell: " + e.getMessage());
                 }
                 if (obstacles.isEmpty()) {
-                    kvctl.println(Escapes.of(machine) + " may be " + (restart ? "restarted" : "stopped"));
+                    kvctl().println(Escapes.of(machine) + " may be " + (restart ? "restarted" : "stopped"));
                     return 0;
                 }
-                obstacles.stream()
-                        .filter(told::add)
-                        .map(Escapes::of)
-                        .forEach(spec.commandLine().getErr()::println);
+                obstacles.stream().filter(told::add).map(Escapes::of).forEach(err()::println);
                 if (System.nanoTime() - deadline >= 0) {
                     throw new LostException(Escapes.of(machine) + " must keep running");
                 }
@@ -99,13 +79,12 @@ final class MemberCommand implements Runnable {
                                             + " this flag, it votes as soon as it has caught up.")
                     boolean learner) {
         if (name.isEmpty() || name.indexOf(',') >= 0 || name.indexOf('=') >= 0) {
-            throw new ParameterException(
-                    spec.commandLine(), "NAME \"" + name + "\" must not be empty or contain '=' or ','");
+            throw badUsage("NAME \"" + name + "\" must not be empty or contain '=' or ','");
         }
-        try (var client = kvctl.connect()) {
+        try (var client = kvctl().connect()) {
             requireFree(name, client);
             var role = learner ? Member.Role.LEARNER : Member.Role.VOTER;
-            kvctl.format(Style.SIMPLE).added(client.memberAdd(peerUrls, role), name);
+            kvctl().format(Style.SIMPLE).added(client.memberAdd(peerUrls, role), name);
         }
         return 0;
     }
@@ -114,10 +93,8 @@ final class MemberCommand implements Runnable {
     private void requireFree(String name, KvClient client) {
         for (var member : client.memberList().members()) {
             if (member.name().equals(name)) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        "member " + Long.toHexString(member.id()) + " is already named " + name
-                                + "; choose another NAME");
+                throw badUsage("member " + Long.toHexString(member.id()) + " is already named " + name
+                        + "; choose another NAME");
             }
         }
     }
@@ -147,9 +124,9 @@ final class MemberCommand implements Runnable {
 
     private int change(String id, String done, LongFunction<Function<KvClient, MemberList>> change) {
         long member = id(id, spec);
-        try (var client = kvctl.connect()) {
+        try (var client = kvctl().connect()) {
             var result = change.apply(member).apply(client);
-            kvctl.format(Style.SIMPLE)
+            kvctl().format(Style.SIMPLE)
                     .changed(
                             "Member " + Long.toHexString(member) + " " + done + " cluster "
                                     + Long.toHexString(result.header().clusterId()),

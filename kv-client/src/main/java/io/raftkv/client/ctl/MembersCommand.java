@@ -5,17 +5,12 @@ import picocli.CommandLine.Command;
 
 /** {@code kvctl members}. */
 @Command(name = "members", description = "Lists the members of the cluster.")
-final class MembersCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
-
-    MembersCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
+final class MembersCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.TABLE).members(client.memberList());
+        try (var client = kvctl().connect()) {
+            kvctl().format(Style.TABLE).members(client.memberList());
         }
         return 0;
     }

@@ -7,44 +7,32 @@ import io.raftkv.client.MemberStatus;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl move-leader}. */
 @Command(name = "move-leader", description = "Transfers the leadership to another member.")
-final class MoveLeaderCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
+final class MoveLeaderCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "ID", description = "The id of the new leader, as listed.")
     private String target = "";
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    MoveLeaderCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
 
     /** Only the leader accepts this request, so it must be one of the endpoints. */
     @Override
     public Integer call() {
         long id = MemberCommand.id(target, spec);
-        try (var client = kvctl.connect()) {
+        try (var client = kvctl().connect()) {
             for (Endpoint endpoint : client.endpoints()) {
                 MemberStatus status = statusOrNull(client, endpoint);
                 if (status != null && status.isLeader()) {
                     client.moveLeader(endpoint, id);
-                    kvctl.out()
+                    kvctl().out()
                             .println("Leadership transferred from "
                                     + Long.toHexString(status.header().memberId()) + " to " + Long.toHexString(id));
                     return 0;
                 }
             }
         }
-        spec.commandLine()
-                .getErr()
-                .println("kvctl move-leader: none of the endpoints is the leader; add the leader to --endpoints");
+        err().println("kvctl move-leader: none of the endpoints is the leader; add the leader to --endpoints");
         return 1;
     }
 

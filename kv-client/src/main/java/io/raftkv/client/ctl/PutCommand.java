@@ -2,6 +2,7 @@ package io.raftkv.client.ctl;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Put;
+import io.raftkv.client.ctl.syntax.PutArguments;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -9,24 +10,17 @@ import picocli.CommandLine.Mixin;
 
 /** {@code kvctl put}. */
 @Command(name = "put", description = "Writes a value at a key.")
-final class PutCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
+final class PutCommand extends Subcommand implements Callable<Integer> {
 
     @Mixin
     private PutArguments arguments = new PutArguments();
 
-    PutCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws IOException {
         String given = arguments.value();
-        ByteString value = given == null ? ByteString.readFrom(kvctl.in()) : ByteString.copyFrom(given, kvctl.words());
-        Put put = arguments.put(value, kvctl.words());
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).put(client.put(put));
-        }
-        return 0;
+        ByteString value =
+                given == null ? ByteString.readFrom(kvctl().in()) : ByteString.copyFrom(given, kvctl().words());
+        Put put = arguments.put(value, kvctl().words());
+        return print((client, format) -> format.put(client.put(put)));
     }
 }

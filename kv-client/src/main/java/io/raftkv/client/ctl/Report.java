@@ -2,6 +2,7 @@ package io.raftkv.client.ctl;
 
 import io.raftkv.client.ctl.diagnose.Finding;
 import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.client.ctl.format.EtcdJson;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -52,14 +53,14 @@ public record Report(String subject, List<Finding> findings) {
     }
 
     private String json() {
-        var all = Json.array(
+        var all = EtcdJson.array(
                 findings,
                 (json, finding) -> json.string(
                                 "severity", name(finding.problem().severity()))
                         .string("problem", name(finding.problem()))
                         .string("cause", Escapes.of(finding.cause()))
-                        .literal("remedy", Json.quote(Escapes.of(finding.remedy()))));
-        return Json.of(json ->
+                        .literal("remedy", EtcdJson.quote(Escapes.of(finding.remedy()))));
+        return EtcdJson.of(json ->
                         json.literal("healthy", Boolean.toString(isHealthy())).literal("findings", all))
                 + "\n";
     }

@@ -3,6 +3,8 @@ package io.raftkv.client.ctl;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.format.EndpointStatus;
+import io.raftkv.client.ctl.format.OutputFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -11,18 +13,13 @@ import picocli.CommandLine.Command;
 
 /** {@code kvctl status}. */
 @Command(name = "status", description = "Shows the status of the server at each endpoint.")
-final class StatusCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
-
-    StatusCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
+final class StatusCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = kvctl.connect()) {
+        try (var client = kvctl().connect()) {
             var statuses = statuses(client);
-            kvctl.format(Style.TABLE).status(statuses, Format.Columns.MAIN);
+            kvctl().format(Style.TABLE).status(statuses, OutputFormat.Columns.MAIN);
             return statuses.stream().allMatch(EndpointStatus.Answered.class::isInstance) ? 0 : 1;
         }
     }

@@ -1,6 +1,8 @@
 package io.raftkv.client.ctl;
 
 import io.raftkv.client.Txn;
+import io.raftkv.client.ctl.syntax.MalformedTxnException;
+import io.raftkv.client.ctl.syntax.TxnReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -8,10 +10,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl txn}. */
 @Command(
@@ -32,25 +32,17 @@ import picocli.CommandLine.Spec;
             "Compares: mod, create, version, lease or value, with =, !=, < or >. Requests: put, get and del with the"
                     + " same arguments as the commands."
         })
-final class TxnCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class TxnCommand extends Subcommand implements Callable<Integer> {
 
     @Option(
             names = {"-i", "--interactive"},
             description = "Prompt for each section.")
     private boolean interactive;
 
-    TxnCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     @Override
     public Integer call() throws IOException {
         // A decoder object reports malformed input; a charset name would silently replace it and so change the key.
-        var lines = new BufferedReader(new InputStreamReader(kvctl.in(), StandardCharsets.UTF_8.newDecoder()));
+        var lines = new BufferedReader(new InputStreamReader(kvctl().in(), StandardCharsets.UTF_8.newDecoder()));
         Txn txn;
         try {
             txn = new TxnReader(lines, this::prompt).read();
@@ -60,16 +52,13 @@ final class TxnCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "standard input is not UTF-8: write other bytes as \"\\xff\"", e);
         }
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).txn(client.txn(txn));
-        }
-        return 0;
+        return print((client, format) -> format.txn(client.txn(txn)));
     }
 
     private void prompt(String text) {
         if (interactive) {
-            kvctl.out().println(text);
-            kvctl.out().flush();
+            kvctl().out().println(text);
+            kvctl().out().flush();
         }
     }
 }

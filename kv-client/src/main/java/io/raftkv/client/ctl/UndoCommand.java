@@ -8,16 +8,15 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Watch;
 import io.raftkv.client.ctl.Undo.Outcome;
+import io.raftkv.client.ctl.format.ControlCharacters;
+import io.raftkv.client.ctl.format.EtcdJson;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl undo}. */
 @Command(
@@ -25,12 +24,8 @@ import picocli.CommandLine.Spec;
         description = "Writes back the keys that were deleted or changed after a revision. Keeps keys that were created"
                 + " since, and never replaces a write that is made while it runs. Does not write back keys whose lease"
                 + " has ended.")
-final class UndoCommand implements Callable<Integer> {
-    private final Kvctl kvctl;
+final class UndoCommand extends Subcommand implements Callable<Integer> {
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = {"--revision", "--rev"},
@@ -52,16 +47,12 @@ final class UndoCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Write nothing, and print what would happen to each key.")
     private boolean isDryRun;
 
-    UndoCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
     /** The command line that undoes exactly the deletion of this range at this revision. */
     static String ofDeletion(KeyRange range, long revision) {
         var command = "kvctl undo --revision=" + (revision - 1) + " --until=" + revision;
         var prefix = range.key().toStringUtf8();
         // The revisions are enough. The prefix spares the user the right to read all keys.
-        boolean canBeTyped = Escapes.of(range.key()).equals(prefix);
+        boolean canBeTyped = ControlCharacters.escape(range.key()).equals(prefix);
         return canBeTyped && range.equals(KeyRange.prefix(range.key()))
                 ? command + " --prefix='" + prefix.replace("'", "'\\''") + "'"
                 : command;
@@ -70,11 +61,10 @@ final class UndoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (revision < 1 || (until != null && until < revision)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--revision must be at least 1, and --until must not be less than --revision");
+            throw badUsage("--revision must be at least 1, and --until must not be less than --revision");
         }
-        var range = KeyRange.prefix(ByteString.copyFrom(prefix, kvctl.words()));
-        try (var client = kvctl.connect()) {
+        var range = KeyRange.prefix(ByteString.copyFrom(prefix, kvctl().words()));
+        try (var client = kvctl().connect()) {
             long now = client.get(Get.of(range).content(Get.Content.COUNT))
                     .header()
                     .revision();
@@ -128,16 +118,16 @@ final class UndoCommand implements Callable<Integer> {
             case RESTORED, ALREADY_RESTORED, CREATED -> false;
         };
         if (isDryRun || needsAttention) {
-            kvctl.println(
-                    kvctl.style() == Style.JSON
-                            ? Json.of(json -> json.bytes("key", key).string("outcome", name(outcome)))
-                            : name(outcome) + " " + kvctl.printable(key));
+            kvctl().println(
+                            kvctl().style() == Style.JSON
+                                    ? EtcdJson.of(json -> json.bytes("key", key).string("outcome", name(outcome)))
+                                    : name(outcome) + " " + kvctl().printable(key));
         }
     }
 
     private void summarize(long last) {
-        if (kvctl.style() == Style.JSON) {
-            kvctl.println(Json.of(json -> {
+        if (kvctl().style() == Style.JSON) {
+            kvctl().println(EtcdJson.of(json -> {
                 json.number("revision", revision).number("until", last).flag("dry_run", isDryRun);
                 for (var outcome : Outcome.values()) {
                     json.literal(name(outcome), Long.toString(count(outcome)));
@@ -148,7 +138,7 @@ final class UndoCommand implements Callable<Integer> {
         for (var outcome : Outcome.values()) {
             long count = count(outcome);
             if (count > 0 || outcome == Outcome.RESTORED) {
-                kvctl.println(count + (count == 1 ? " key " : " keys ") + meaning(outcome, last));
+                kvctl().println(count + (count == 1 ? " key " : " keys ") + meaning(outcome, last));
             }
         }
     }
@@ -174,6 +164,6 @@ final class UndoCommand implements Callable<Integer> {
     }
 
     private void tell(String message) {
-        spec.commandLine().getErr().println("kvctl undo: " + message);
+        err().println("kvctl undo: " + message);
     }
 }

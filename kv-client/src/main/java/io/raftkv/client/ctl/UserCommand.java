@@ -6,32 +6,15 @@ import io.raftkv.client.Header;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl user ...}. */
 @Command(name = "user", description = "Manages users.")
-final class UserCommand implements Runnable {
+final class UserCommand extends Subcommand {
     private static final String INTERACTIVE =
             "Ask for the password on the terminal. With false, or without a terminal, read it from the standard input."
                     + " Default: true";
-
-    private final Kvctl kvctl;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    UserCommand(Kvctl kvctl) {
-        this.kvctl = kvctl;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
-    }
 
     @Command(description = "Adds a user.")
     int add(
@@ -59,7 +42,7 @@ final class UserCommand implements Runnable {
         int colon = password == null ? user.indexOf(':') : -1;
         var name = colon < 0 ? user : user.substring(0, colon);
         if (name.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "the user name is empty");
+            throw badUsage("the user name is empty");
         }
         var chosen = password;
         if (chosen == null) {
@@ -70,7 +53,7 @@ final class UserCommand implements Runnable {
     }
 
     private String newPassword(String user, boolean interactive) {
-        return new PasswordInput(kvctl.in()).askForNew(user, interactive, spec.commandLine());
+        return new PasswordInput(kvctl().in()).askForNew(user, interactive, spec.commandLine());
     }
 
     @Command(description = "Deletes a user.")
@@ -82,16 +65,16 @@ final class UserCommand implements Runnable {
     int get(
             @Parameters(paramLabel = "NAME") String user,
             @Option(names = "--detail", description = "Show the permissions of the roles, too.") boolean detail) {
-        try (var client = kvctl.connect()) {
+        try (var client = kvctl().connect()) {
             var roles = client.auth().rolesOf(user);
-            var format = kvctl.format(Style.SIMPLE);
+            var format = kvctl().format(Style.SIMPLE);
             if (!detail) {
                 format.user(user, roles);
                 return 0;
             }
-            kvctl.out().println("User: " + user);
+            kvctl().out().println("User: " + user);
             for (String role : roles.names()) {
-                kvctl.out().println();
+                kvctl().out().println();
                 format.role(role, client.auth().permissionsOf(role));
             }
         }
@@ -100,10 +83,7 @@ final class UserCommand implements Runnable {
 
     @Command(description = "Lists all users.")
     int list() {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).names("users", client.auth().users());
-        }
-        return 0;
+        return print((client, format) -> format.names("users", client.auth().users()));
     }
 
     @Command(description = "Changes the password of a user.")
@@ -131,9 +111,6 @@ final class UserCommand implements Runnable {
     }
 
     private int change(String done, Function<Auth, Header> change) {
-        try (var client = kvctl.connect()) {
-            kvctl.format(Style.SIMPLE).done(done, change.apply(client.auth()));
-        }
-        return 0;
+        return print((client, format) -> format.done(done, change.apply(client.auth())));
     }
 }

@@ -1,14 +1,10 @@
 package io.raftkv.client.ctl;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code kvctl version}. */
 @Command(name = "version", description = "Prints the version of this program, as --version does.")
-final class VersionCommand implements Runnable {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class VersionCommand extends Subcommand implements Runnable {
 
     @Override
     public void run() {

@@ -7,6 +7,9 @@ import io.raftkv.client.LeaseListResult;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberAddResult;
 import io.raftkv.client.MemberList;
+import io.raftkv.client.ctl.format.ByteFormat;
+import io.raftkv.client.ctl.format.FieldsFormat;
+import io.raftkv.client.ctl.format.JsonFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +31,7 @@ class HexFormatTest {
 
     @Test
     void idsOfMembersAreTextInJsonBecauseOtherProgramsWouldRoundTheNumbers() {
-        var json = new JsonFormat(out, Text.HEX);
+        var json = new JsonFormat(out, ByteFormat.HEX);
         json.members(new MemberList(HEADER, List.of(MEMBER)));
         json.added(new MemberAddResult(HEADER, MEMBER, List.of(MEMBER)), "n1");
 
@@ -39,7 +42,7 @@ class HexFormatTest {
 
     @Test
     void idsOfLeasesHaveSixteenDigitsInFields() {
-        new FieldsFormat(out, Text.HEX).leases(new LeaseListResult(HEADER, List.of(0x0a8257079fa1bc0cL)));
+        new FieldsFormat(out, ByteFormat.HEX).leases(new LeaseListResult(HEADER, List.of(0x0a8257079fa1bc0cL)));
 
         assertThat(printed()).endsWith("\"ID\" : 0a8257079fa1bc0c\n");
     }

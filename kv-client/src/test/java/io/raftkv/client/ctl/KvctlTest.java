@@ -8,6 +8,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.raftkv.client.FakeServer;
 import io.raftkv.client.FakeServer.Behaviour;
 import io.raftkv.client.SlowPort;
+import io.raftkv.client.ctl.format.Durations;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;

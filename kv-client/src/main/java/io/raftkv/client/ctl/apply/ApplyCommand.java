@@ -3,7 +3,7 @@ package io.raftkv.client.ctl.apply;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
-import io.raftkv.client.ctl.Escapes;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -110,7 +110,7 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private int apply(ManagedCluster cluster, Declaration declared) throws InterruptedException {
-        var run = new Convergence(() -> cluster.plan(declared), this::print);
+        var run = new Reconciler(() -> cluster.plan(declared), this::print);
         var left = run.run(patience(wait));
         left.forEach(line -> complain("not as declared: " + line));
         if (left.isEmpty()) {
@@ -133,7 +133,7 @@ public final class ApplyCommand implements Callable<Integer> {
             try {
                 Declaration declared = read();
                 state = declared.equals(before)
-                        ? new Convergence(() -> cluster.plan(declared), progress).run(() -> false)
+                        ? new Reconciler(() -> cluster.plan(declared), progress).run(() -> false)
                         : List.of("the file has changed");
                 before = declared;
             } catch (ParameterException unusable) {
@@ -147,7 +147,7 @@ public final class ApplyCommand implements Callable<Integer> {
         }
     }
 
-    private static Convergence.Patience patience(Duration limit) {
+    private static Reconciler.Patience patience(Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         return () -> {
             Thread.sleep(PAUSE);
@@ -164,7 +164,7 @@ public final class ApplyCommand implements Callable<Integer> {
             String problem = String.valueOf(unusable.getMessage());
             throw new ParameterException(
                     spec.commandLine(),
-                    Escapes.of(file + (problem.matches("(?s)(line|not) .*") ? ": " : " ") + problem),
+                    ControlCharacters.escape(file + (problem.matches("(?s)(line|not) .*") ? ": " : " ") + problem),
                     unusable);
         }
     }
@@ -174,10 +174,10 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private void print(String line) {
-        spec.commandLine().getOut().println(Escapes.of(line));
+        spec.commandLine().getOut().println(ControlCharacters.escape(line));
     }
 
     private void complain(String line) {
-        spec.commandLine().getErr().println("kvctl apply: " + Escapes.of(line));
+        spec.commandLine().getErr().println("kvctl apply: " + ControlCharacters.escape(line));
     }
 }

@@ -20,15 +20,15 @@ import java.util.function.Predicate;
 final class AuthPlan {
 
     private final Auth auth;
-    private final List<Step> grants = new ArrayList<>();
-    private final List<Step> revocations = new ArrayList<>();
+    private final List<PlannedChange> grants = new ArrayList<>();
+    private final List<PlannedChange> revocations = new ArrayList<>();
 
     private AuthPlan(Auth auth) {
         this.auth = auth;
     }
 
     /** @param logsIn whether the cluster accepts a password, which it tells only while it requires users */
-    static List<Step> of(Declaration declared, Auth auth, Predicate<Credentials> logsIn) {
+    static List<PlannedChange> of(Declaration declared, Auth auth, Predicate<Credentials> logsIn) {
         if (declared.auth() == null && declared.roles() == null && declared.users() == null) {
             return List.of();
         }
@@ -45,14 +45,15 @@ final class AuthPlan {
         var steps = new ArrayList<>(plan.grants);
         steps.addAll(plan.revocations);
         if (isEnabled && Boolean.FALSE.equals(declared.auth())) {
-            steps.add(Step.decisive("disable authentication", auth::disable));
+            steps.add(PlannedChange.decisive("disable authentication", auth::disable));
         } else if (!isEnabled && Boolean.TRUE.equals(declared.auth())) {
             // No request tells whether the servers will accept a certificate in place of a password.
             steps.add(
                     users != null && declared.rootLogin() == null
-                            ? Step.byHand("root has no password-file; add one, or run 'kvctl auth enable' if the"
-                                    + " servers have --client-cert-auth and you have a certificate for root")
-                            : Step.decisive("enable authentication", () -> enable(declared, auth)));
+                            ? PlannedChange.byHand(
+                                    "root has no password-file; add one, or run 'kvctl auth enable' if the"
+                                            + " servers have --client-cert-auth and you have a certificate for root")
+                            : PlannedChange.decisive("enable authentication", () -> enable(declared, auth)));
         }
         return steps;
     }
@@ -76,7 +77,7 @@ final class AuthPlan {
         var present = auth.roles().names();
         declared.forEach((role, wanted) -> {
             if (!present.contains(role)) {
-                grants.add(Step.change("add role " + role, () -> auth.addRole(role)));
+                grants.add(PlannedChange.change("add role " + role, () -> auth.addRole(role)));
             }
             planPermissions(
                     role,
@@ -85,7 +86,7 @@ final class AuthPlan {
         });
         for (String role : present) {
             if (!declared.containsKey(role) && !role.equals(ROOT)) {
-                revocations.add(Step.change("delete role " + role, () -> auth.deleteRole(role)));
+                revocations.add(PlannedChange.change("delete role " + role, () -> auth.deleteRole(role)));
             }
         }
     }
@@ -96,7 +97,7 @@ final class AuthPlan {
         }
         for (Permission permission : wanted) {
             if (!present.contains(permission)) {
-                var grant = Step.change(
+                var grant = PlannedChange.change(
                         "grant " + text(permission) + " to role " + role, () -> auth.grantPermission(role, permission));
                 // A grant replaces the permission for the same keys, and so may take a right away.
                 (permission.type() != Permission.Type.READWRITE && covers(present, permission) ? revocations : grants)
@@ -105,7 +106,7 @@ final class AuthPlan {
         }
         for (Permission permission : present) {
             if (!covers(wanted, permission)) {
-                revocations.add(Step.change(
+                revocations.add(PlannedChange.change(
                         "revoke " + text(permission) + " from role " + role,
                         () -> auth.revokePermission(role, permission.range())));
             }
@@ -121,18 +122,19 @@ final class AuthPlan {
         declared.forEach((name, user) -> {
             var login = user.login();
             if (!present.contains(name)) {
-                grants.add(Step.change(
+                grants.add(PlannedChange.change(
                         "add user " + name + (login == null ? " without a password" : ""),
                         login == null ? () -> auth.addUserWithoutPassword(name) : () -> auth.addUser(login)));
             } else if (login != null && !logsIn.test(login)) {
                 // Decisive, because this run may be logged in with the old password.
-                grants.add(Step.decisive("change the password of user " + name, () -> auth.changePassword(login)));
+                grants.add(PlannedChange.decisive(
+                        "change the password of user " + name, () -> auth.changePassword(login)));
             }
             planRolesOf(name, user, present.contains(name) ? auth.rolesOf(name).names() : List.of());
         });
         for (String name : present) {
             if (!declared.containsKey(name) && !name.equals(ROOT)) {
-                revocations.add(Step.change("delete user " + name, () -> auth.deleteUser(name)));
+                revocations.add(PlannedChange.change("delete user " + name, () -> auth.deleteUser(name)));
             }
         }
     }
@@ -140,14 +142,15 @@ final class AuthPlan {
     private void planRolesOf(String name, Declaration.User user, List<String> present) {
         for (String role : user.roles()) {
             if (!present.contains(role)) {
-                grants.add(Step.change("grant role " + role + " to user " + name, () -> auth.grantRole(name, role)));
+                grants.add(PlannedChange.change(
+                        "grant role " + role + " to user " + name, () -> auth.grantRole(name, role)));
             }
         }
         for (String role : present) {
             if (!user.roles().contains(role)) {
                 // First, because deleting the role would make this request fail.
-                revocations.addFirst(
-                        Step.change("revoke role " + role + " from user " + name, () -> auth.revokeRole(name, role)));
+                revocations.addFirst(PlannedChange.change(
+                        "revoke role " + role + " from user " + name, () -> auth.revokeRole(name, role)));
             }
         }
     }

@@ -47,11 +47,11 @@ record DeclarationFile(Path directory) {
     }
 
     Declaration parse(String text) {
-        var file = new Entry("the file", compose(text))
+        var file = new YamlValue("the file", compose(text))
                 .fields("members", "roles", "users", "auth", "quota-backend-bytes", "keep-revisions", "alarms");
         var roles = file.optional("roles", DeclarationFile::roles);
         var users = file.optional("users", all -> users(all, roles));
-        var auth = file.optional("auth", Entry::truth);
+        var auth = file.optional("auth", YamlValue::truth);
         var declared = new Declaration(
                 file.optional("members", DeclarationFile::members),
                 roles,
@@ -85,11 +85,11 @@ record DeclarationFile(Path directory) {
         }
     }
 
-    private static List<Declaration.Server> members(Entry all) {
+    private static List<Declaration.Server> members(YamlValue all) {
         var members = new ArrayList<Declaration.Server>();
         var names = new HashSet<String>();
         var urls = new HashSet<String>();
-        for (Entry item : all.list()) {
+        for (YamlValue item : all.list()) {
             var member = item.fields("name", "peer-urls", "learner");
             String name = unique(member.required("name"), names);
             if (name.contains(",") || name.contains("=")) {
@@ -101,7 +101,7 @@ record DeclarationFile(Path directory) {
             if (own.isEmpty()) {
                 throw member.required("peer-urls").wrong("is empty");
             }
-            boolean isLearner = Boolean.TRUE.equals(member.optional("learner", Entry::truth));
+            boolean isLearner = Boolean.TRUE.equals(member.optional("learner", YamlValue::truth));
             members.add(new Declaration.Server(name, own, isLearner ? Member.Role.LEARNER : Member.Role.VOTER));
         }
         if (members.stream().noneMatch(member -> member.role() == Member.Role.VOTER)) {
@@ -110,7 +110,7 @@ record DeclarationFile(Path directory) {
         return members;
     }
 
-    private static String peerUrl(Entry entry, Set<String> taken) {
+    private static String peerUrl(YamlValue entry, Set<String> taken) {
         String url = MemberPlan.canonical(entry.text());
         if (!url.matches("https?://([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
             throw entry.wrong("must be a URL such as https://host:2380, not '" + entry.text() + "'");
@@ -121,13 +121,13 @@ record DeclarationFile(Path directory) {
         return url;
     }
 
-    private static Map<String, List<Permission>> roles(Entry all) {
+    private static Map<String, List<Permission>> roles(YamlValue all) {
         var roles = new LinkedHashMap<String, List<Permission>>();
         var names = new HashSet<String>();
-        for (Entry item : all.list()) {
+        for (YamlValue item : all.list()) {
             var role = item.fields("name", "permissions");
             var permissions = new LinkedHashMap<KeyRange, Permission>();
-            for (Entry entry : role.list("permissions")) {
+            for (YamlValue entry : role.list("permissions")) {
                 var permission = permission(entry);
                 if (permissions.put(permission.range(), permission) != null) {
                     throw entry.wrong("repeats the keys of an earlier one; use the type readwrite for both rights");
@@ -138,7 +138,7 @@ record DeclarationFile(Path directory) {
         return roles;
     }
 
-    private static Permission permission(Entry entry) {
+    private static Permission permission(YamlValue entry) {
         var permission = entry.fields("type", "key", "range-end", "prefix", "from-key");
         var type = switch (permission.required("type").text().toLowerCase(Locale.ROOT)) {
             case "read" -> Permission.Type.READ;
@@ -159,7 +159,7 @@ record DeclarationFile(Path directory) {
         return new Permission(type, range);
     }
 
-    private static KeyRange between(Entry first, Entry end) {
+    private static KeyRange between(YamlValue first, YamlValue end) {
         var range = KeyRange.between(bytes(first.word()), bytes(end.word()));
         if (ByteString.unsignedLexicographicalComparator().compare(range.key(), range.end()) >= 0) {
             throw end.wrong("must come after key");
@@ -171,14 +171,14 @@ record DeclarationFile(Path directory) {
         return ByteString.copyFromUtf8(text);
     }
 
-    private Map<String, Declaration.User> users(Entry all, @Nullable Map<String, List<Permission>> roles) {
+    private Map<String, Declaration.User> users(YamlValue all, @Nullable Map<String, List<Permission>> roles) {
         var users = new LinkedHashMap<String, Declaration.User>();
         var names = new HashSet<String>();
-        for (Entry item : all.list()) {
+        for (YamlValue item : all.list()) {
             var user = item.fields("name", "password-file", "roles");
             String name = unique(user.required("name"), names);
             var own = new LinkedHashSet<String>(name.equals(ROOT) ? List.of(ROOT) : List.of());
-            for (Entry role : user.list("roles")) {
+            for (YamlValue role : user.list("roles")) {
                 if (roles != null
                         && !roles.containsKey(role.word())
                         && !role.word().equals(ROOT)) {
@@ -192,7 +192,7 @@ record DeclarationFile(Path directory) {
         return users;
     }
 
-    private String password(Entry file) {
+    private String password(YamlValue file) {
         Path path = directory.resolve(file.word());
         List<String> lines;
         try {
@@ -206,14 +206,14 @@ record DeclarationFile(Path directory) {
         return lines.getFirst();
     }
 
-    private static String none(Entry alarms) {
+    private static String none(YamlValue alarms) {
         if (!alarms.text().equalsIgnoreCase("none")) {
             throw alarms.wrong("can only be none");
         }
         return alarms.text();
     }
 
-    private static String unique(Entry name, Set<String> taken) {
+    private static String unique(YamlValue name, Set<String> taken) {
         if (!taken.add(name.word())) {
             throw name.wrong("'" + name.word() + "' occurs twice");
         }

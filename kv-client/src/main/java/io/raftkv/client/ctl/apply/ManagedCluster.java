@@ -50,7 +50,7 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
     }
 
     /** Looks at the cluster, and returns all steps that it needs. They are valid until the next call. */
-    List<Step> plan(Declaration declared) {
+    List<PlannedChange> plan(Declaration declared) {
         logIn(declared.rootLogin());
         var steps = new ArrayList<>(new SpacePlan(declared, this).steps());
         steps.addAll(AuthPlan.of(declared, client.auth(), this::logsIn));

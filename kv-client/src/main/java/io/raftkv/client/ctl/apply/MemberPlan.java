@@ -35,8 +35,9 @@ final class MemberPlan {
     }
 
     /** The whole plan if the file and the cluster have no member in common. */
-    static final Step OTHER_CLUSTER = Step.byHand("no member of this cluster has a peer URL of the file; check"
-            + " --endpoints, or keep one of the present members until the new ones have joined");
+    static final PlannedChange OTHER_CLUSTER =
+            PlannedChange.byHand("no member of this cluster has a peer URL of the file; check"
+                    + " --endpoints, or keep one of the present members until the new ones have joined");
 
     private final Members cluster;
     private final List<Server> declared;
@@ -60,7 +61,7 @@ final class MemberPlan {
         }
     }
 
-    static List<Step> of(List<Server> declared, Members cluster) {
+    static List<PlannedChange> of(List<Server> declared, Members cluster) {
         var plan = new MemberPlan(declared, cluster);
         var conflicts = plan.conflicts();
         return conflicts.isEmpty() ? plan.steps() : conflicts;
@@ -72,11 +73,11 @@ final class MemberPlan {
     }
 
     /** With any of these, the file may be mistaken, so no member is changed. */
-    private List<Step> conflicts() {
+    private List<PlannedChange> conflicts() {
         if (found.isEmpty()) {
             return List.of(OTHER_CLUSTER);
         }
-        var conflicts = new ArrayList<Step>();
+        var conflicts = new ArrayList<PlannedChange>();
         for (Server server : declared) {
             Member member = found.get(server);
             if (member == null) {
@@ -86,29 +87,29 @@ final class MemberPlan {
             } else if (!urlsOf(member).equals(Set.copyOf(server.peerUrls()))) {
                 conflicts.add(moved(server, member));
             } else if (!member.name().isEmpty() && !member.name().equals(server.name())) {
-                conflicts.add(Step.byHand("the member at " + text(server.peerUrls()) + " is named " + member.name()
-                        + ", not " + server.name() + "; correct the file or its --name"));
+                conflicts.add(PlannedChange.byHand("the member at " + text(server.peerUrls()) + " is named "
+                        + member.name() + ", not " + server.name() + "; correct the file or its --name"));
             } else if (member.role() == Member.Role.VOTER && server.role() == Member.Role.LEARNER) {
-                conflicts.add(Step.byHand(server.name()
+                conflicts.add(PlannedChange.byHand(server.name()
                         + " votes, and cannot become a learner; remove it, and add it again without data"));
             }
         }
         return conflicts;
     }
 
-    private static Step moved(Server server, Member member) {
-        return Step.byHand(
+    private static PlannedChange moved(Server server, Member member) {
+        return PlannedChange.byHand(
                 server.name() + " is at " + text(member.peerUrls()) + "; if it has moved, run 'kvctl member update "
                         + Long.toHexString(member.id()) + " --peer-urls=" + text(server.peerUrls())
                         + "'; to replace it, give the new member another name");
     }
 
-    private List<Step> steps() {
-        var steps = new ArrayList<Step>();
+    private List<PlannedChange> steps() {
+        var steps = new ArrayList<PlannedChange>();
         surplus(Member.Role.LEARNER).forEach(member -> steps.add(remove(member)));
         for (Server server : declared) {
             if (!found.containsKey(server)) {
-                steps.add(Step.decisive(
+                steps.add(PlannedChange.decisive(
                         "add " + (server.role() == Member.Role.LEARNER ? "learner " : "member ") + server.name()
                                 + " at " + text(server.peerUrls()),
                         () -> cluster.add(server.peerUrls(), server.role())));
@@ -116,14 +117,14 @@ final class MemberPlan {
         }
         found.forEach((server, member) -> {
             if (!member.name().isEmpty() && member.role() != server.role()) {
-                steps.add(Step.decisive("promote " + server.name(), () -> cluster.promote(member.id())));
+                steps.add(PlannedChange.decisive("promote " + server.name(), () -> cluster.promote(member.id())));
             }
         });
         for (Server server : declared) {
             Member member = found.get(server);
             if (member == null
                     || (member.name().isEmpty() && member.clientUrls().isEmpty())) {
-                steps.add(Step.waitFor(server.name() + " to start, with an empty data directory and --name="
+                steps.add(PlannedChange.waitFor(server.name() + " to start, with an empty data directory and --name="
                         + server.name() + " --initial-advertise-peer-urls=" + text(server.peerUrls())
                         + " --listen-peer-urls=" + text(server.peerUrls())
                         + " --initial-cluster-state=existing --initial-cluster=" + initialCluster()));
@@ -134,7 +135,7 @@ final class MemberPlan {
     }
 
     /** Those that are down go first, because the majority may need the running ones until then. */
-    private List<Step> removalsOfVoters() {
+    private List<PlannedChange> removalsOfVoters() {
         var voters = surplus(Member.Role.VOTER);
         Set<Long> answering = voters.size() > 1 ? cluster.answering(voters) : Set.of();
         return voters.stream()
@@ -148,9 +149,9 @@ final class MemberPlan {
         return surplus.stream().filter(member -> member.role() == role).toList();
     }
 
-    private Step remove(Member member) {
+    private PlannedChange remove(Member member) {
         String name = member.name().isEmpty() ? "" : member.name() + " ";
-        return Step.decisive(
+        return PlannedChange.decisive(
                 "remove member " + name + "(" + Long.toHexString(member.id()) + ") at " + text(member.peerUrls()),
                 () -> cluster.remove(member.id()));
     }

@@ -16,8 +16,8 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
 
     private static final Get ANY_KEY = Get.of("\0");
 
-    List<Step> steps() {
-        var steps = new ArrayList<Step>();
+    List<PlannedChange> steps() {
+        var steps = new ArrayList<PlannedChange>();
         var kept = declared.keptRevisions();
         if (kept != null) {
             planCompaction(kept, cluster.client(), steps);
@@ -32,11 +32,11 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
         return steps;
     }
 
-    private static void planCompaction(long kept, KvClient client, List<Step> steps) {
+    private static void planCompaction(long kept, KvClient client, List<PlannedChange> steps) {
         long oldest = client.get(ANY_KEY).header().revision() - kept;
         long tooOld = oldest - kept / SLACK - 1;
         if (tooOld > 0 && isStored(tooOld, client)) {
-            steps.add(Step.upkeep(
+            steps.add(PlannedChange.upkeep(
                     "compact the history to its last " + kept + " revisions", () -> client.compactPhysically(oldest)));
         }
     }
@@ -54,12 +54,12 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
     }
 
     /** Only a lack of space can be cured here. A member whose data differs must stay marked until it is replaced. */
-    private void planAlarms(List<Step> steps) {
+    private void planAlarms(List<PlannedChange> steps) {
         var client = cluster.client();
         var alarms = client.alarmList().alarms();
         var others = alarms.stream()
                 .filter(alarm -> alarm.type() != Alarm.Type.NOSPACE)
-                .map(alarm -> Step.byHand("member " + Long.toHexString(alarm.memberId()) + " has the alarm "
+                .map(alarm -> PlannedChange.byHand("member " + Long.toHexString(alarm.memberId()) + " has the alarm "
                         + alarm.type() + "; replace it, then run 'kvctl alarm disarm'"))
                 .toList();
         steps.addAll(others);
@@ -72,7 +72,7 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
         for (var member : silent(members, states)) {
             if (alarms.stream().anyMatch(alarm -> alarm.memberId() == member.id())) {
                 hasRoom = false;
-                steps.add(Step.byHand("the alarm NOSPACE stays while member " + Long.toHexString(member.id())
+                steps.add(PlannedChange.byHand("the alarm NOSPACE stays while member " + Long.toHexString(member.id())
                         + " does not answer this client; if it has room or is down, run 'kvctl alarm disarm'"));
             }
         }
@@ -82,30 +82,31 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
                 hasRoom = false;
                 String name = state.member().name();
                 if (status.dbSizeInUse() < status.dbSizeQuota()) {
-                    steps.add(Step.upkeep("defragment " + name, () -> cluster.defragment(state)));
+                    steps.add(PlannedChange.upkeep("defragment " + name, () -> cluster.defragment(state)));
                 }
-                steps.add(Step.byHand("the alarm NOSPACE stays while " + name + " is over its quota; delete keys, keep"
-                        + " fewer revisions, or raise --quota-backend-bytes"));
+                steps.add(PlannedChange.byHand(
+                        "the alarm NOSPACE stays while " + name + " is over its quota; delete keys, keep"
+                                + " fewer revisions, or raise --quota-backend-bytes"));
             }
         }
         if (hasRoom) {
-            steps.add(Step.decisive("disarm the alarm NOSPACE", () -> client.alarmDisarm(Alarm.Type.NOSPACE)));
+            steps.add(PlannedChange.decisive("disarm the alarm NOSPACE", () -> client.alarmDisarm(Alarm.Type.NOSPACE)));
         }
     }
 
     /** The quota is a flag of each server, which no request changes. */
-    private void planQuota(long quota, List<Step> steps) {
+    private void planQuota(long quota, List<PlannedChange> steps) {
         var members = cluster.list();
         var states = cluster.states(members);
         for (var member : silent(members, states)) {
-            steps.add(Step.byHand("check the quota of member " + Long.toHexString(member.id())
+            steps.add(PlannedChange.byHand("check the quota of member " + Long.toHexString(member.id())
                     + ", which does not answer this client"));
         }
         for (var state : states) {
             long present = Math.max(0, state.status().dbSizeQuota());
             if (present != quota) {
-                steps.add(Step.byHand("restart " + state.member().name() + " with --quota-backend-bytes=" + quota
-                        + "; it has " + present));
+                steps.add(PlannedChange.byHand("restart " + state.member().name() + " with --quota-backend-bytes="
+                        + quota + "; it has " + present));
             }
         }
     }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Finds out whether all members run, reach each other and keep their leader. */
-record Availability(Facts facts, Consumer<Finding> findings) {
+record Availability(ClusterFacts facts, Consumer<Finding> findings) {
     private static final String READ_LOG =
             "on its machine, 'journalctl -u raft-kv | kvctl diagnose --log=-' shows why it does not run";
 
@@ -37,7 +37,7 @@ record Availability(Facts facts, Consumer<Finding> findings) {
         missing.forEach(this::down);
         facts.strangers().forEach(this::stranger);
         for (var silence : facts.silent()) {
-            if (missing.stream().noneMatch(member -> Facts.isAt(member, silence.endpoint()))) {
+            if (missing.stream().noneMatch(member -> ClusterFacts.isAt(member, silence.endpoint()))) {
                 report(
                         Problem.MEMBER_DOWN,
                         "endpoint " + silence.endpoint() + " does not answer: " + silence.reason(),
@@ -50,14 +50,16 @@ record Availability(Facts facts, Consumer<Finding> findings) {
     }
 
     private void nobodyAnswers() {
-        var reasons =
-                facts.silent().stream().map(Facts.Silence::reason).distinct().collect(Collectors.joining("; "));
+        var reasons = facts.silent().stream()
+                .map(ClusterFacts.Silence::reason)
+                .distinct()
+                .collect(Collectors.joining("; "));
         var running = facts.silent().stream()
                 .map(silence -> silence.metrics().value("etcd_server_has_leader"))
                 .filter(hasLeader -> !hasLeader.isNaN())
                 .toList();
         var waiting = facts.silent().stream()
-                .filter(silence -> silence.reason().startsWith(Facts.Silence.WAITING))
+                .filter(silence -> silence.reason().startsWith(ClusterFacts.Silence.WAITING))
                 .toList();
         if (running.isEmpty() && !waiting.isEmpty()) {
             waiting.forEach(silence -> report(
@@ -139,14 +141,14 @@ record Availability(Facts facts, Consumer<Finding> findings) {
             return;
         }
         var reason = facts.silent().stream()
-                .filter(silence -> Facts.isAt(member, silence.endpoint()))
-                .map(Facts.Silence::reason)
+                .filter(silence -> ClusterFacts.isAt(member, silence.endpoint()))
+                .map(ClusterFacts.Silence::reason)
                 .findFirst()
                 .orElse("it is not at its client URL " + member.clientUrls().getFirst());
         boolean isHeard = facts.servers().stream()
                 .anyMatch(server -> server.status().isLeader()
                         && server.metrics().where("peer", id).value("raft_peer_silence_seconds") < 1);
-        if (reason.startsWith(Facts.Silence.WAITING)) {
+        if (reason.startsWith(ClusterFacts.Silence.WAITING)) {
             report(
                     Problem.DATA_LOST,
                     name + " runs without its data, and is " + reason,
@@ -174,7 +176,7 @@ record Availability(Facts facts, Consumer<Finding> findings) {
 
     /** This is the view through a tunnel to one follower. */
     private boolean hasUnseenLeader() {
-        return facts.servers().stream().anyMatch(Server::servesClients)
+        return facts.servers().stream().anyMatch(ServerFacts::servesClients)
                 && facts.servers().stream().noneMatch(server -> server.status().isLeader());
     }
 
@@ -184,9 +186,9 @@ record Availability(Facts facts, Consumer<Finding> findings) {
                 .allMatch(server -> server.metrics().all("etcd_server_version").isEmpty());
     }
 
-    private void stranger(Server server) {
+    private void stranger(ServerFacts server) {
         var place = facts.members().stream()
-                .filter(member -> Facts.isAt(member, server.endpoint()))
+                .filter(member -> ClusterFacts.isAt(member, server.endpoint()))
                 .findFirst();
         report(
                 Problem.OTHER_CLUSTER,
@@ -201,11 +203,11 @@ record Availability(Facts facts, Consumer<Finding> findings) {
                                 .orElse("To make it a member, use 'kvctl member add' and an empty data directory"));
     }
 
-    private static String cluster(Server server) {
+    private static String cluster(ServerFacts server) {
         return Long.toHexString(server.status().header().clusterId());
     }
 
-    private void checkRefusals(Server server) {
+    private void checkRefusals(ServerFacts server) {
         for (var refused : server.recent().all("raft_transport_refused_streams_total")) {
             var reason = REFUSALS.get(refused.label("reason"));
             if (reason != null && refused.value() > 0) {
@@ -218,7 +220,7 @@ record Availability(Facts facts, Consumer<Finding> findings) {
     }
 
     /** Under load every member lags a little. This one still lacks what was committed at the first question. */
-    private void checkProgress(Server server) {
+    private void checkProgress(ServerFacts server) {
         long committed = facts.servers().stream()
                 .mapToLong(other -> other.earlierStatus().raftIndex())
                 .max()

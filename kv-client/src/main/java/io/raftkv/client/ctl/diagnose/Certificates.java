@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Finds certificates of servers that are not valid, or expire soon. */
-record Certificates(Facts facts, Consumer<Finding> findings) {
+record Certificates(ClusterFacts facts, Consumer<Finding> findings) {
     private static final Duration SOON = Duration.ofDays(14);
 
     void check() {
@@ -28,7 +28,7 @@ record Certificates(Facts facts, Consumer<Finding> findings) {
                 var until = time(file.value());
                 double from = server.metrics().where("port", port).value("raftkv_certificate_start_timestamp_seconds");
                 // Older servers do not tell the start. Their certificate for clients is the best guess at the lifetime.
-                var validity = Double.isNaN(from) ? shown : new Facts.Validity(time(from), until);
+                var validity = Double.isNaN(from) ? shown : new ClusterFacts.Validity(time(from), until);
                 checkExpiry(facts.name(server), port, until, validity == null ? SOON : soon(validity));
             }
         }
@@ -39,7 +39,7 @@ record Certificates(Facts facts, Consumer<Finding> findings) {
     }
 
     /** Programs renew short-lived certificates when a third of the time is left. */
-    private static Duration soon(Facts.Validity validity) {
+    private static Duration soon(ClusterFacts.Validity validity) {
         return Collections.min(List.of(
                 SOON, Duration.between(validity.from(), validity.until()).dividedBy(4)));
     }

@@ -5,9 +5,9 @@ import java.util.List;
 
 /** Judges the facts about a cluster. */
 public final class Diagnosis {
-    private final Facts facts;
+    private final ClusterFacts facts;
 
-    Diagnosis(Facts facts) {
+    Diagnosis(ClusterFacts facts) {
         this.facts = facts;
     }
 
@@ -23,7 +23,7 @@ public final class Diagnosis {
         new Certificates(facts, findings::add).check();
         new Differences(facts, findings::add).check();
         new Resources(facts, findings::add).check();
-        new Load(facts, maxClientRate, findings::add).check();
+        new ClientLoad(facts, maxClientRate, findings::add).check();
         facts.notChecked().forEach(what -> findings.add(new Finding(Problem.NOT_CHECKED, "not checked: " + what, "")));
         return findings.stream().distinct().toList();
     }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Compares the members with each other: their names, data, versions, flags and clocks. */
-record Differences(Facts facts, Consumer<Finding> findings) {
+record Differences(ClusterFacts facts, Consumer<Finding> findings) {
     private static final double MAX_OFFSET_SECONDS = 1;
     private static final double MAX_DRIFT = 0.1;
     private static final Pattern NUMBER = Pattern.compile("\\d+");
@@ -118,7 +118,7 @@ record Differences(Facts facts, Consumer<Finding> findings) {
         }
     }
 
-    private static String build(Server server, String label) {
+    private static String build(ServerFacts server, String label) {
         return server.metrics().all("raftkv_build_info").stream()
                 .map(info -> info.label(label))
                 .findFirst()
@@ -135,7 +135,7 @@ record Differences(Facts facts, Consumer<Finding> findings) {
     }
 
     private void checkFlags() {
-        var flags = new TreeMap<String, Map<String, List<Server>>>();
+        var flags = new TreeMap<String, Map<String, List<ServerFacts>>>();
         for (var server : facts.servers()) {
             for (var setting : server.metrics().all("raftkv_setting_info")) {
                 flags.computeIfAbsent(setting.label("flag"), flag -> new LinkedHashMap<>())
@@ -155,7 +155,7 @@ record Differences(Facts facts, Consumer<Finding> findings) {
 
     /** Both sides of a difference report it. The wrong clock is the one that differs from the most others. */
     private void checkClocks(String metric, double limit, DoubleFunction<String> words) {
-        var complaints = new HashMap<Long, List<Server>>();
+        var complaints = new HashMap<Long, List<ServerFacts>>();
         for (var member : facts.members()) {
             complaints.put(
                     member.id(),
@@ -177,23 +177,24 @@ record Differences(Facts facts, Consumer<Finding> findings) {
         }
     }
 
-    private static double about(Member member, Server witness, String metric) {
+    private static double about(Member member, ServerFacts witness, String metric) {
         return witness.metrics().where("peer", Long.toHexString(member.id())).value(metric);
     }
 
-    private Map<String, List<Server>> group(Function<Server, String> property) {
+    private Map<String, List<ServerFacts>> group(Function<ServerFacts, String> property) {
         return group(facts.servers(), property);
     }
 
     /** Leaves out the servers whose property is empty, which means unknown. */
-    private static Map<String, List<Server>> group(List<Server> servers, Function<Server, String> property) {
+    private static Map<String, List<ServerFacts>> group(
+            List<ServerFacts> servers, Function<ServerFacts, String> property) {
         return servers.stream()
                 .filter(server -> !property.apply(server).isEmpty())
                 .collect(Collectors.groupingBy(property, LinkedHashMap::new, Collectors.toList()));
     }
 
     /** The smallest group first. */
-    private String print(Map<String, List<Server>> groups) {
+    private String print(Map<String, List<ServerFacts>> groups) {
         return groups.entrySet().stream()
                 .sorted(Comparator.comparingInt(group -> group.getValue().size()))
                 .map(group -> group.getKey() + " on " + facts.names(group.getValue()))

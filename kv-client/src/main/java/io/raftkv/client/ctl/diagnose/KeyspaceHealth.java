@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Finds trouble in the keyspaces besides the first. It uses the metrics, which need neither a login nor a majority. */
-record KeyspaceHealth(Facts facts, Consumer<Finding> findings) {
+record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
     private static final String LABEL = "keyspace";
     private static final double NEARLY_FULL = 0.8;
 
@@ -57,7 +57,7 @@ record KeyspaceHealth(Facts facts, Consumer<Finding> findings) {
         }
     }
 
-    private void checkReplicas(Server server) {
+    private void checkReplicas(ServerFacts server) {
         var full = new HashSet<String>();
         for (var alarm : server.metrics().all("raftkv_keyspace_alarms")) {
             String name = alarm.label(LABEL);

@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /** Finds alarms, and disks, quotas and networks that are full or slow. */
-record Resources(Facts facts, Consumer<Finding> findings) {
+record Resources(ClusterFacts facts, Consumer<Finding> findings) {
     /** The end of the error in the status of a member that lags. */
     static final String BEHIND = " entries behind the leader";
 
@@ -29,7 +29,7 @@ record Resources(Facts facts, Consumer<Finding> findings) {
         }
     }
 
-    private void explain(Server server, String error) {
+    private void explain(ServerFacts server, String error) {
         var alarm = ALARM.matcher(error);
         if (alarm.matches()) {
             alarm(alarm.group(1) == null ? 0 : new BigInteger(alarm.group(1)).longValue(), alarm.group(2));
@@ -68,7 +68,7 @@ record Resources(Facts facts, Consumer<Finding> findings) {
         }
     }
 
-    private void checkSpace(Server server) {
+    private void checkSpace(ServerFacts server) {
         double free = server.metrics().value("raftkv_disk_free_bytes");
         boolean isSmallDisk = free > LITTLE_DISK_SHARE * server.metrics().value("raftkv_disk_size_bytes");
         boolean isFull = server.status().errors().stream().anyMatch(error -> error.startsWith(FULL_DISK));
@@ -89,7 +89,7 @@ record Resources(Facts facts, Consumer<Finding> findings) {
         }
     }
 
-    private void checkSpeed(Server server) {
+    private void checkSpeed(ServerFacts server) {
         double force = server.usual("etcd_disk_wal_fsync_duration_seconds", UnaryOperator.identity());
         if (force >= SLOW_DISK_SECONDS) {
             report(

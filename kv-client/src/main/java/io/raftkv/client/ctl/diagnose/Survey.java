@@ -112,15 +112,15 @@ public final class Survey {
                 .orElse(List.of());
     }
 
-    private Facts facts(long cluster) {
-        var servers = new LinkedHashMap<Long, Server>();
-        var strangers = new ArrayList<Server>();
-        var silent = new ArrayList<Facts.Silence>();
-        var certificates = new LinkedHashMap<Endpoint, Facts.Validity>();
+    private ClusterFacts facts(long cluster) {
+        var servers = new LinkedHashMap<Long, ServerFacts>();
+        var strangers = new ArrayList<ServerFacts>();
+        var silent = new ArrayList<ClusterFacts.Silence>();
+        var certificates = new LinkedHashMap<Endpoint, ClusterFacts.Validity>();
         for (var visit : visits) {
             var server = visit.server;
             if (server == null) {
-                silent.add(new Facts.Silence(visit.endpoint, visit.failure, visit.metrics));
+                silent.add(new ClusterFacts.Silence(visit.endpoint, visit.failure, visit.metrics));
             } else if (visit.cluster() == cluster) {
                 servers.putIfAbsent(server.id(), server);
             } else {
@@ -131,7 +131,7 @@ public final class Survey {
             }
         }
         var hashes = hashes(List.copyOf(servers.values()));
-        return new Facts(
+        return new ClusterFacts(
                 Instant.now(),
                 members(cluster),
                 List.copyOf(servers.values()),
@@ -142,8 +142,8 @@ public final class Survey {
                 List.copyOf(notChecked));
     }
 
-    private Map<Long, HashKvResult> hashes(List<Server> servers) {
-        var current = servers.stream().filter(Server::servesClients).toList();
+    private Map<Long, HashKvResult> hashes(List<ServerFacts> servers) {
+        var current = servers.stream().filter(ServerFacts::servesClients).toList();
         var hashes = new ConcurrentHashMap<Long, HashKvResult>();
         if (current.size() < 2) {
             return hashes;
@@ -177,8 +177,8 @@ public final class Survey {
         private Metrics metrics = Metrics.NONE;
         private String failure = "";
         private @Nullable MemberStatus status;
-        private Facts.@Nullable Validity certificate;
-        private @Nullable Server server;
+        private ClusterFacts.@Nullable Validity certificate;
+        private @Nullable ServerFacts server;
 
         Visit(Endpoint endpoint) {
             this.endpoint = endpoint;
@@ -191,7 +191,7 @@ public final class Survey {
         }
 
         boolean hasReached(Member member, long cluster) {
-            return Facts.isAt(member, endpoint)
+            return ClusterFacts.isAt(member, endpoint)
                     || (status != null
                             && cluster() == cluster
                             && status.header().memberId() == member.id());
@@ -200,7 +200,7 @@ public final class Survey {
         void askFirst() {
             var presented = port.certificate();
             if (presented != null) {
-                certificate = new Facts.Validity(
+                certificate = new ClusterFacts.Validity(
                         presented.getNotBefore().toInstant(),
                         presented.getNotAfter().toInstant());
             }
@@ -225,7 +225,8 @@ public final class Survey {
             if (later != null) {
                 // etcd's learners serve no linearizable reads.
                 boolean canRead = later.leader() != 0 && later.role() == Member.Role.VOTER;
-                server = new Server(endpoint, earlierStatus, later, earlierMetrics, metrics, canRead ? read() : "");
+                server =
+                        new ServerFacts(endpoint, earlierStatus, later, earlierMetrics, metrics, canRead ? read() : "");
             }
         }
 
@@ -242,8 +243,8 @@ public final class Survey {
                 metrics = Metrics.NONE;
                 if (status != null) {
                     notChecked.add("the metrics of " + endpoint + ": " + e.getMessage());
-                } else if (e.getMessage() != null && e.getMessage().contains(Facts.Silence.WAITING)) {
-                    failure = e.getMessage().substring(e.getMessage().indexOf(Facts.Silence.WAITING));
+                } else if (e.getMessage() != null && e.getMessage().contains(ClusterFacts.Silence.WAITING)) {
+                    failure = e.getMessage().substring(e.getMessage().indexOf(ClusterFacts.Silence.WAITING));
                 }
             }
         }

@@ -27,7 +27,7 @@ class DiagnosisTest {
     private final Draft b = new Draft(0xb, "b");
     private final Draft c = new Draft(0xc, "c");
     private final List<Draft> all = List.of(a, b, c);
-    private final Map<Endpoint, Facts.Validity> certificates = new HashMap<>();
+    private final Map<Endpoint, ClusterFacts.Validity> certificates = new HashMap<>();
     private final Map<Long, HashKvResult> hashes = new HashMap<>();
 
     @Test
@@ -47,7 +47,7 @@ class DiagnosisTest {
         a.metrics = "raft_peer_silence_seconds{peer=\"c\"} 0.05";
         assertOnly(Problem.MEMBER_DOWN, "answers the leader, but not this client");
 
-        c.failure = Facts.Silence.WAITING + "waiting for a volume";
+        c.failure = ClusterFacts.Silence.WAITING + "waiting for a volume";
         assertOnly(Problem.DATA_LOST, "c (c) runs without its data");
     }
 
@@ -101,7 +101,7 @@ class DiagnosisTest {
     @Test
     void serversThatWaitForTheirPlaceAreNotReportedAsDown() {
         all.forEach(each -> each.isDown = true);
-        b.failure = Facts.Silence.WAITING + "no cluster found; start [c]";
+        b.failure = ClusterFacts.Silence.WAITING + "no cluster found; start [c]";
 
         assertOnly(Problem.NO_ANSWER, "the server at b:2379 runs, but is not a member yet: no cluster found");
         assertThat(findings().getFirst().remedy()).doesNotContain("--endpoints");
@@ -191,7 +191,7 @@ class DiagnosisTest {
     @Test
     void anExpiredCertificateComesBeforeTheSilenceThatItCauses() {
         c.isDown = true;
-        certificates.put(c.endpoint(), new Facts.Validity(NOW.minus(Duration.ofDays(365)), NOW.minusSeconds(1)));
+        certificates.put(c.endpoint(), new ClusterFacts.Validity(NOW.minus(Duration.ofDays(365)), NOW.minusSeconds(1)));
 
         assertThat(problems()).containsExactly(Problem.CERTIFICATE_INVALID, Problem.MEMBER_DOWN);
     }
@@ -200,10 +200,10 @@ class DiagnosisTest {
     void aCertificateExpiresSoonInProportionToItsLifetime() {
         var until = NOW.plus(Duration.ofDays(1));
         c.metrics = "raftkv_certificate_expiry_timestamp_seconds{port=\"client\"} " + until.getEpochSecond();
-        certificates.put(c.endpoint(), new Facts.Validity(NOW.minus(Duration.ofDays(1)), until));
+        certificates.put(c.endpoint(), new ClusterFacts.Validity(NOW.minus(Duration.ofDays(1)), until));
         assertThat(findings()).isEmpty();
 
-        certificates.put(c.endpoint(), new Facts.Validity(NOW.minus(Duration.ofDays(365)), until));
+        certificates.put(c.endpoint(), new ClusterFacts.Validity(NOW.minus(Duration.ofDays(365)), until));
         assertOnly(Problem.CERTIFICATE_EXPIRES, "expires on 2030-01-02");
     }
 
@@ -215,7 +215,7 @@ class DiagnosisTest {
         c.metrics = peer + NOW.minus(Duration.ofDays(1)).getEpochSecond();
         assertThat(findings()).isEmpty();
 
-        certificates.put(c.endpoint(), new Facts.Validity(NOW, NOW.plus(Duration.ofDays(1))));
+        certificates.put(c.endpoint(), new ClusterFacts.Validity(NOW, NOW.plus(Duration.ofDays(1))));
         c.metrics = peer + NOW.minus(Duration.ofDays(365)).getEpochSecond();
         assertOnly(Problem.CERTIFICATE_EXPIRES, "shows to other members expires on 2030-01-02");
     }
@@ -315,18 +315,18 @@ class DiagnosisTest {
     }
 
     private List<Finding> findings() {
-        var servers = new ArrayList<Server>();
-        var strangers = new ArrayList<Server>();
-        var silent = new ArrayList<Facts.Silence>();
+        var servers = new ArrayList<ServerFacts>();
+        var strangers = new ArrayList<ServerFacts>();
+        var silent = new ArrayList<ClusterFacts.Silence>();
         for (var draft : all) {
             if (draft.isDown) {
-                silent.add(new Facts.Silence(draft.endpoint(), draft.failure, Metrics.parse(draft.metrics)));
+                silent.add(new ClusterFacts.Silence(draft.endpoint(), draft.failure, Metrics.parse(draft.metrics)));
             } else {
                 (draft.cluster == 1 ? servers : strangers).add(draft.server());
             }
         }
         var members = Stream.of(a, b, c).map(Draft::member).toList();
-        var facts = new Facts(NOW, members, servers, strangers, silent, certificates, hashes, List.of());
+        var facts = new ClusterFacts(NOW, members, servers, strangers, silent, certificates, hashes, List.of());
         return new Report("", new Diagnosis(facts).findings(1000)).findings();
     }
 
@@ -362,10 +362,10 @@ class DiagnosisTest {
                     id, name, List.of("http://" + host + ":2380"), List.of("http://" + endpoint()), Member.Role.VOTER);
         }
 
-        Server server() {
+        ServerFacts server() {
             var status =
                     new MemberStatus(header(), "3.7.0", 1, 1, leader, 2, applied, applied, Member.Role.VOTER, errors);
-            return new Server(
+            return new ServerFacts(
                     endpoint(),
                     status,
                     status,

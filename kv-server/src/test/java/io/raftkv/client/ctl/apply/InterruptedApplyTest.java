@@ -111,11 +111,11 @@ class InterruptedApplyTest {
                     .toList();
         }
 
-        Convergence apply(List<Declaration.Server> declared) {
-            return new Convergence(() -> MemberPlan.of(declared, this), line -> {});
+        Reconciler apply(List<Declaration.Server> declared) {
+            return new Reconciler(() -> MemberPlan.of(declared, this), line -> {});
         }
 
-        Convergence.Patience patience() {
+        Reconciler.Patience patience() {
             var pauses = new AtomicInteger();
             return () -> {
                 simulation.runFor(PAUSE);

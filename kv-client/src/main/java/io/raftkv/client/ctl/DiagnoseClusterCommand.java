@@ -1,0 +1,67 @@
+package io.raftkv.client.ctl;
+
+import io.raftkv.client.ctl.diagnose.Survey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code kvctl diagnose}. */
+@Command(
+        name = "diagnose",
+        description = "Says what is wrong with the cluster and what to do, the most urgent first, and ends with 0 if"
+                + " nothing is. Asks the endpoints and all other members, and changes nothing. With --data-dir or"
+                + " --log, examines only these files.")
+final class DiagnoseClusterCommand extends Subcommand implements Callable<Integer> {
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "text or json. Default: text, unless --write-out is json")
+    private Report.@Nullable Output output;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "TIME",
+            defaultValue = "2s",
+            description = "How long to observe the cluster. Default: 2s")
+    private Duration interval = Duration.ZERO;
+
+    @Option(
+            names = "--max-client-rate",
+            paramLabel = "N",
+            defaultValue = "1000",
+            description = "Report a client that makes more than N requests a second, and most of all requests."
+                    + " Default: 1000")
+    private long maxClientRate;
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "The data directory of a server that is not running, or a copy. Repeat this to compare"
+                    + " several, and to learn which is the best to recover from.")
+    private List<String> directories = new ArrayList<>();
+
+    @Option(
+            names = "--log",
+            paramLabel = "FILE",
+            description = "The log of one server, - for standard input. May be repeated.")
+    private List<String> logs = new ArrayList<>();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        var format = output != null ? output : kvctl().style() == Style.JSON ? Report.Output.JSON : Report.Output.TEXT;
+        if (!directories.isEmpty() || !logs.isEmpty()) {
+            var arguments = new ArrayList<>(List.of("--output=" + format));
+            directories.forEach(directory -> arguments.add("--data-dir=" + directory));
+            logs.forEach(log -> arguments.add("--log=" + log));
+            return KvutlCommand.run(List.of("diagnose"), arguments, spec.commandLine());
+        }
+        var diagnosis = new Survey(endpoint -> kvctl().connect(List.of(endpoint)), kvctl()::port)
+                .run(kvctl().endpoints(), interval);
+        return new Report(diagnosis.subject(), diagnosis.findings(maxClientRate)).print(format, kvctl().out());
+    }
+}

@@ -1,0 +1,150 @@
+package io.raftkv.client.ctl;
+
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvException;
+import io.raftkv.client.MemberStatus;
+import io.raftkv.client.SnapshotResult;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kvctl snapshot ...}. */
+@Command(name = "snapshot", description = "Saves, examines and restores backups.")
+final class SnapshotCommands extends Subcommand {
+    private static final Set<StandardOpenOption> NEW_FILE =
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+
+    private record Answer(Endpoint endpoint, MemberStatus status) {}
+
+    static CommandLine of() {
+        return new CommandLine(new SnapshotCommands())
+                .addSubcommand("status", new KvutlCommand())
+                .addSubcommand("restore", new KvutlCommand());
+    }
+
+    @Command(
+            description =
+                    "Saves a snapshot of one keyspace from a member that is current, or else with a warning. The file has"
+                            + " etcd's format, and etcd's tools accept it, too.")
+    int save(
+            @Parameters(paramLabel = "FILE", description = "The file to write. An existing one is replaced.") Path file,
+            @Option(
+                            names = "--all-keyspaces",
+                            description =
+                                    "Back up the whole cluster: FILE becomes a directory with a snapshot of each"
+                                            + " keyspace. Needs only the role root of default. Fails if a keyspace is stale or missing.")
+                    boolean isOfAll) {
+        try (var client = isOfAll ? kvctl().connectToFirstKeyspace() : kvctl().connect()) {
+            if (isOfAll) {
+                return new ClusterBackup(kvctl(), client, err()).saveAs(file) ? 0 : 1;
+            }
+            saveOne(client, file);
+            return 0;
+        } catch (IOException e) {
+            err().println("kvctl snapshot save: cannot write " + file + ": " + reason(e));
+            return 1;
+        }
+    }
+
+    private void saveOne(KvClient client, Path file) throws IOException {
+        var answering = answering(client);
+        var current = answering.stream()
+                .filter(each -> each.status().leader() != 0)
+                .map(Answer::endpoint)
+                .filter(this::isCurrent)
+                .findFirst();
+        var endpoint = current.or(() -> answering.stream().map(Answer::endpoint).findFirst())
+                .orElse(client.endpoints().getLast());
+        var part = file.resolveSibling(file.getFileName() + ".part");
+        try {
+            var saved = write(part, output -> client.snapshot(endpoint, output));
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            kvctl().out().println("Snapshot saved at " + file);
+            if (!saved.version().isEmpty()) {
+                kvctl().out().println("Server version " + saved.version());
+            }
+        } finally {
+            Files.deleteIfExists(part);
+        }
+        if (current.isEmpty()) {
+            err().println("WARNING: the snapshot may be stale: no leader has confirmed that " + endpoint
+                    + " has all acknowledged writes; see kvctl diagnose");
+        }
+        warnOfOtherKeyspaces(endpoint);
+    }
+
+    /** Those with the latest data first. */
+    private static List<Answer> answering(KvClient client) {
+        var asked = client.endpoints().stream()
+                .map(endpoint -> client.statusAsync(endpoint)
+                        .handle((status, down) -> Stream.ofNullable(status).map(its -> new Answer(endpoint, its))))
+                .toList();
+        return asked.stream()
+                .flatMap(CompletableFuture::join)
+                .sorted(Comparator.comparingLong(each -> -each.status().raftAppliedIndex()))
+                .toList();
+    }
+
+    private boolean isCurrent(Endpoint endpoint) {
+        try (var direct = kvctl().connect(List.of(endpoint))) {
+            return EndpointHealthCheck.failureOfRead(direct) == null;
+        }
+    }
+
+    private void warnOfOtherKeyspaces(Endpoint endpoint) {
+        try (var direct = kvctl().connect(List.of(endpoint))) {
+            int others = direct.keyspaces().localOverview("").list().keyspaces().size();
+            if (others > 0) {
+                err().println("WARNING: this snapshot has only the keyspace default, and none of the " + others
+                        + " others; --all-keyspaces saves the whole cluster");
+            }
+        } catch (KvException notOfDefault) {
+            // Another keyspace was chosen on purpose, or the server is an etcd or of an earlier release.
+        }
+    }
+
+    /** Sends a snapshot to an output. */
+    @FunctionalInterface
+    interface Download {
+        SnapshotResult to(OutputStream output) throws IOException;
+    }
+
+    /** Replaces a file by one that only its owner can read; durable on return. */
+    static SnapshotResult write(Path file, Download download) throws IOException {
+        var onlyForOwner = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        Files.deleteIfExists(file);
+        try (var channel = FileChannel.open(file, NEW_FILE, onlyForOwner)) {
+            var saved = download.to(Channels.newOutputStream(channel));
+            channel.force(true);
+            return saved;
+        }
+    }
+
+    static String reason(IOException e) {
+        return switch (e) {
+            case NoSuchFileException missing -> "no such directory";
+            case AccessDeniedException denied -> "permission denied";
+            case FileSystemException other when other.getReason() != null -> other.getReason();
+            default -> String.valueOf(e.getMessage());
+        };
+    }
+}

@@ -1,0 +1,82 @@
+package io.raftkv.client.ctl.diagnose;
+
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.HashKvResult;
+import io.raftkv.client.Member;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * All that is known about a cluster.
+ *
+ * @param now the time of this machine
+ * @param members as the most current server knows them; empty if none has answered
+ * @param servers the members that have answered, each of them once
+ * @param strangers the servers of other clusters that have answered
+ * @param silent the endpoints that have not answered
+ * @param certificates those that the endpoints have presented
+ * @param hashes of the members' keys at one revision, by their ids
+ * @param notChecked what could not be examined, and why
+ */
+record ClusterFacts(
+        Instant now,
+        List<Member> members,
+        List<ServerFacts> servers,
+        List<ServerFacts> strangers,
+        List<Silence> silent,
+        Map<Endpoint, Validity> certificates,
+        Map<Long, HashKvResult> hashes,
+        List<String> notChecked) {
+
+    /**
+     * An endpoint that has not reported its status.
+     *
+     * @param metrics they need no login, so a server may provide them nevertheless
+     */
+    record Silence(Endpoint endpoint, String reason, Metrics metrics) {
+        /** The beginning of the reason if the server runs, but has no data and waits to become a member. */
+        static final String WAITING = "not a member yet: ";
+    }
+
+    /** When a certificate is valid. */
+    record Validity(Instant from, Instant until) {}
+
+    /** Ignores the scheme, which users may leave out. */
+    static boolean isAt(Member member, Endpoint endpoint) {
+        return member.endpoint()
+                .filter(own -> own.host().equals(endpoint.host()) && own.port() == endpoint.port())
+                .isPresent();
+    }
+
+    /** The name of a member, with the id that commands need. */
+    String name(long id) {
+        var hex = Long.toHexString(id);
+        return members.stream()
+                .filter(member -> member.id() == id && !member.name().isEmpty())
+                .map(member -> member.name() + " (" + hex + ")")
+                .findFirst()
+                .orElse("member " + hex);
+    }
+
+    String name(ServerFacts server) {
+        return name(server.id());
+    }
+
+    /** The name of the member at an endpoint, or else the endpoint. */
+    String name(Endpoint endpoint) {
+        return servers.stream()
+                .filter(server -> server.endpoint().equals(endpoint))
+                .map(this::name)
+                .findFirst()
+                .or(() -> members.stream()
+                        .filter(member -> isAt(member, endpoint))
+                        .map(member -> name(member.id()))
+                        .findFirst())
+                .orElse(endpoint.toString());
+    }
+
+    String names(List<ServerFacts> some) {
+        return String.join(", ", some.stream().map(this::name).toList());
+    }
+}

@@ -1,0 +1,2 @@
+/** Parses the requests of {@code kvctl}, which look the same on the command line and in a transaction. */
+package io.raftkv.client.ctl.syntax;
