@@ -40,10 +40,10 @@ import java.util.function.Function;
  * <p>Safe for use by many threads. The methods block, and throw the same exceptions as those of {@link KvClient}.
  */
 public final class Auth {
-    private final KvClient client;
+    private final RequestSender sender;
 
-    Auth(KvClient client) {
-        this.client = client;
+    Auth(RequestSender sender) {
+        this.sender = sender;
     }
 
     /** Requires users from now on. There must be a user {@code root} with the role {@code root}. */
@@ -193,10 +193,10 @@ public final class Auth {
     }
 
     private <Q, A> Header change(MethodDescriptor<Q, A> method, Q request, Function<A, ResponseHeader> header) {
-        return ResponseMessages.of(header.apply(Blocking.join(client.send(method, request, RequestKind.WRITE))));
+        return ResponseMessages.of(header.apply(Blocking.join(sender.send(method, request, RequestKind.WRITE))));
     }
 
     private <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
-        return Blocking.join(client.send(method, request, RequestKind.READ));
+        return Blocking.join(sender.send(method, request, RequestKind.READ));
     }
 }

@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  * those of {@link KvClient}.
  */
 public final class Keyspaces {
-    private final KvClient client;
+    private final RequestSender sender;
     private final boolean isDryRun;
 
-    Keyspaces(KvClient client, boolean isDryRun) {
-        this.client = client;
+    Keyspaces(RequestSender sender, boolean isDryRun) {
+        this.sender = sender;
         this.isDryRun = isDryRun;
     }
 
     /** The same requests, which are checked and explained, but change nothing. */
     public Keyspaces dryRun() {
-        return new Keyspaces(client, true);
+        return new Keyspaces(sender, true);
     }
 
     /**
@@ -155,7 +155,7 @@ public final class Keyspaces {
                 .setMachine(machine)
                 .setRestart(restart)
                 .build();
-        return List.copyOf(Blocking.join(client.send(KeyspacesGrpc.getOkToStopMethod(), request, RequestKind.READ))
+        return List.copyOf(Blocking.join(sender.send(KeyspacesGrpc.getOkToStopMethod(), request, RequestKind.READ))
                 .getObstaclesList());
     }
 
@@ -180,7 +180,7 @@ public final class Keyspaces {
     public KeyspaceOverview overview(String name) {
         var request = KeyspaceStatusRequest.newBuilder().setName(name).build();
         return KeyspaceOverview.of(
-                Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, RequestKind.READ)));
+                Blocking.join(sender.send(KeyspacesGrpc.getStatusMethod(), request, RequestKind.READ)));
     }
 
     /** Like {@link #overview}, with the alarms, for which the cluster asks all its machines. */
@@ -190,18 +190,18 @@ public final class Keyspaces {
                 .setWithAlarms(true)
                 .build();
         return KeyspaceOverview.of(
-                Blocking.join(client.send(KeyspacesGrpc.getStatusMethod(), request, RequestKind.READ)));
+                Blocking.join(sender.send(KeyspacesGrpc.getStatusMethod(), request, RequestKind.READ)));
     }
 
     /** Like {@link #overview}, as far as one machine knows. Needs no majority, and may be out of date. */
     public KeyspaceOverview localOverview(String name) {
         var request = KeyspaceStatusRequest.newBuilder().setName(name).build();
         return KeyspaceOverview.of(
-                Blocking.join(client.send(KeyspacesGrpc.getLocalStatusMethod(), request, RequestKind.LOCAL_READ)));
+                Blocking.join(sender.send(KeyspacesGrpc.getLocalStatusMethod(), request, RequestKind.LOCAL_READ)));
     }
 
     private <Q> List<String> change(MethodDescriptor<Q, KeyspacePlan> method, Q request) {
-        return List.copyOf(Blocking.join(client.send(method, request, isDryRun ? RequestKind.READ : RequestKind.WRITE))
+        return List.copyOf(Blocking.join(sender.send(method, request, isDryRun ? RequestKind.READ : RequestKind.WRITE))
                 .getStepsList());
     }
 }

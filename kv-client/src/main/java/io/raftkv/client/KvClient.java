@@ -4,21 +4,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
-import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
-import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
-import io.raftkv.client.proto.etcdserverpb.ClusterGrpc;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
-import io.raftkv.client.proto.etcdserverpb.DefragmentRequest;
-import io.raftkv.client.proto.etcdserverpb.HashKVRequest;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
-import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
-import io.raftkv.client.proto.etcdserverpb.MemberAddRequest;
-import io.raftkv.client.proto.etcdserverpb.MemberListRequest;
-import io.raftkv.client.proto.etcdserverpb.MemberPromoteRequest;
-import io.raftkv.client.proto.etcdserverpb.MemberRemoveRequest;
-import io.raftkv.client.proto.etcdserverpb.MemberUpdateRequest;
-import io.raftkv.client.proto.etcdserverpb.MoveLeaderRequest;
-import io.raftkv.client.proto.etcdserverpb.StatusRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import java.io.IOException;
@@ -26,8 +13,6 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +41,9 @@ public final class KvClient implements AutoCloseable {
 
     private final KvClientConfig config;
     private final Connections connections;
-    private final @Nullable Session session;
+    private final RequestSender sender;
+    private final MemberRequests members;
+    private final MaintenanceRequests maintenance;
 
     /** Creates a client. It connects when the first request is sent. */
     public KvClient(KvClientConfig config) {
@@ -66,7 +53,9 @@ public final class KvClient implements AutoCloseable {
     private KvClient(KvClientConfig config, ClientEnvironment environment, boolean hasSession) {
         this.config = config;
         this.connections = Connections.to(config, environment);
-        this.session = hasSession ? new Session(connections, config.requestTimeout()) : null;
+        this.sender = new RequestSender(connections, config.requestTimeout(), hasSession);
+        this.members = new MemberRequests(sender);
+        this.maintenance = new MaintenanceRequests(sender);
     }
 
     /**
@@ -104,7 +93,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #get(Get)}, without blocking. */
     public CompletableFuture<GetResult> getAsync(Get get) {
-        return send(KVGrpc.getRangeMethod(), RequestMessages.of(get), RequestKind.of(get))
+        return sender.send(KVGrpc.getRangeMethod(), RequestMessages.of(get), RequestKind.of(get))
                 .thenApply(ResponseMessages::of);
     }
 
@@ -154,7 +143,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #put(Put)}, without blocking. */
     public CompletableFuture<PutResult> putAsync(Put put) {
-        return write(KVGrpc.getPutMethod(), RequestMessages.of(put), put).thenApply(ResponseMessages::of);
+        return sender.write(KVGrpc.getPutMethod(), RequestMessages.of(put), put).thenApply(ResponseMessages::of);
     }
 
     /** Deletes the keys of a range. */
@@ -169,7 +158,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #delete(Delete)}, without blocking. */
     public CompletableFuture<DeleteResult> deleteAsync(Delete delete) {
-        return write(KVGrpc.getDeleteRangeMethod(), RequestMessages.of(delete), delete)
+        return sender.write(KVGrpc.getDeleteRangeMethod(), RequestMessages.of(delete), delete)
                 .thenApply(ResponseMessages::of);
     }
 
@@ -180,11 +169,11 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #txn(Txn)}, without blocking. */
     public CompletableFuture<TxnResult> txnAsync(Txn txn) {
-        return write(TXN, RequestMessages.of(txn), txn).thenApply(ResponseMessages::of);
+        return sender.write(TXN, RequestMessages.of(txn), txn).thenApply(ResponseMessages::of);
     }
 
     CompletableFuture<TxnResponse> txn(TxnRequest request, RequestKind kind) {
-        return send(TXN, request, kind);
+        return sender.send(TXN, request, kind);
     }
 
     /**
@@ -218,17 +207,17 @@ public final class KvClient implements AutoCloseable {
 
     /** Requests about users and roles. */
     public Auth auth() {
-        return new Auth(this);
+        return new Auth(sender);
     }
 
     /** Requests that add, move and remove keyspaces. To use one, see {@link KvClientConfig#withKeyspace}. */
     public Keyspaces keyspaces() {
-        return new Keyspaces(this, false);
+        return new Keyspaces(sender, false);
     }
 
     /** Individual requests about leases. */
     public Leases leases() {
-        return new Leases(this);
+        return new Leases(sender);
     }
 
     /**
@@ -323,7 +312,8 @@ public final class KvClient implements AutoCloseable {
     }
 
     private CompletableFuture<CompactResult> compact(CompactionRequest request) {
-        return send(KVGrpc.getCompactMethod(), request, RequestKind.WRITE).thenApply(ResponseMessages::of);
+        return sender.send(KVGrpc.getCompactMethod(), request, RequestKind.WRITE)
+                .thenApply(ResponseMessages::of);
     }
 
     /** The members of the cluster, confirmed by a quorum. */
@@ -333,9 +323,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #memberList()}, without blocking. */
     public CompletableFuture<MemberList> memberListAsync() {
-        var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-        return send(ClusterGrpc.getMemberListMethod(), request, RequestKind.READ)
-                .thenApply(ResponseMessages::of);
+        return members.list();
     }
 
     /**
@@ -350,8 +338,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #memberList(Endpoint)}, without blocking. */
     public CompletableFuture<MemberList> memberListAsync(Endpoint endpoint) {
-        return ask(endpoint, ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
-                .thenApply(ResponseMessages::of);
+        return members.list(endpoint);
     }
 
     /**
@@ -366,12 +353,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #memberAdd}, without blocking. */
     public CompletableFuture<MemberAddResult> memberAddAsync(List<String> peerUrls, Member.Role role) {
-        var request = MemberAddRequest.newBuilder()
-                .addAllPeerURLs(peerUrls)
-                .setIsLearner(role == Member.Role.LEARNER)
-                .build();
-        return send(ClusterGrpc.getMemberAddMethod(), request, RequestKind.WRITE)
-                .thenApply(ResponseMessages::of);
+        return members.add(peerUrls, role);
     }
 
     /** Removes a member permanently and returns the remaining ones. */
@@ -381,9 +363,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #memberRemove}, without blocking. */
     public CompletableFuture<MemberList> memberRemoveAsync(long id) {
-        var request = MemberRemoveRequest.newBuilder().setID(id).build();
-        return send(ClusterGrpc.getMemberRemoveMethod(), request, RequestKind.WRITE)
-                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
+        return members.remove(id);
     }
 
     /**
@@ -397,12 +377,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #memberUpdate}, without blocking. */
     public CompletableFuture<MemberList> memberUpdateAsync(long id, List<String> peerUrls) {
-        var request = MemberUpdateRequest.newBuilder()
-                .setID(id)
-                .addAllPeerURLs(peerUrls)
-                .build();
-        return send(ClusterGrpc.getMemberUpdateMethod(), request, RequestKind.WRITE)
-                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
+        return members.update(id, peerUrls);
     }
 
     /** Turns a learner that has caught up into a voter. */
@@ -412,9 +387,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #memberPromote}, without blocking. */
     public CompletableFuture<MemberList> memberPromoteAsync(long id) {
-        var request = MemberPromoteRequest.newBuilder().setID(id).build();
-        return send(ClusterGrpc.getMemberPromoteMethod(), request, RequestKind.WRITE)
-                .thenApply(answer -> ResponseMessages.of(answer.getHeader(), answer.getMembersList()));
+        return members.promote(id);
     }
 
     /**
@@ -430,13 +403,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #moveLeader}, without blocking. */
     public CompletableFuture<Void> moveLeaderAsync(Endpoint leader, long target) {
-        return UnaryCall.start(
-                        connections.only(leader),
-                        MaintenanceGrpc.getMoveLeaderMethod(),
-                        MoveLeaderRequest.newBuilder().setTargetID(target).build(),
-                        RequestKind.WRITE,
-                        config.requestTimeout())
-                .thenAccept(moved -> {});
+        return maintenance.moveLeader(leader, target);
     }
 
     /**
@@ -452,8 +419,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #status}, without blocking. */
     public CompletableFuture<MemberStatus> statusAsync(Endpoint endpoint) {
-        return ask(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-                .thenApply(ResponseMessages::of);
+        return maintenance.status(endpoint);
     }
 
     /** The active alarms of the cluster. */
@@ -463,7 +429,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #alarmList}, without blocking. */
     public CompletableFuture<AlarmList> alarmListAsync() {
-        return listAlarms().thenApply(ResponseMessages::of);
+        return maintenance.alarms();
     }
 
     /** Clears all alarms, and returns them. If its cause remains, an alarm returns. */
@@ -473,36 +439,12 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #alarmDisarm()}, without blocking. */
     public CompletableFuture<AlarmList> alarmDisarmAsync() {
-        return disarm(any -> true);
+        return maintenance.disarm(any -> true);
     }
 
     /** Like {@link #alarmDisarm()}, but only for the alarms of one type. */
     public AlarmList alarmDisarm(Alarm.Type type) {
-        return Blocking.join(disarm(type::equals));
-    }
-
-    private CompletableFuture<AlarmList> disarm(Predicate<Alarm.Type> isChosen) {
-        return listAlarms().thenCompose(active -> {
-            var chosen = active.toBuilder().clearAlarms();
-            CompletableFuture<?> cleared = CompletableFuture.completedFuture(null);
-            for (var alarm : active.getAlarmsList()) {
-                if (isChosen.test(ResponseMessages.of(alarm.getAlarm()))) {
-                    chosen.addAlarms(alarm);
-                    var request = AlarmRequest.newBuilder()
-                            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                            .setMemberID(alarm.getMemberID())
-                            .setAlarmValue(alarm.getAlarmValue())
-                            .build();
-                    cleared = cleared.thenCompose(
-                            before -> send(MaintenanceGrpc.getAlarmMethod(), request, RequestKind.REPEATABLE_WRITE));
-                }
-            }
-            return cleared.thenApply(all -> ResponseMessages.of(chosen.build()));
-        });
-    }
-
-    private CompletableFuture<AlarmResponse> listAlarms() {
-        return send(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance(), RequestKind.READ);
+        return Blocking.join(maintenance.disarm(type::equals));
     }
 
     /**
@@ -517,8 +459,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #defragment}, without blocking. */
     public CompletableFuture<Void> defragmentAsync(Endpoint endpoint) {
-        return ask(endpoint, MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance())
-                .thenAccept(done -> {});
+        return maintenance.defragment(endpoint);
     }
 
     /**
@@ -534,13 +475,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Like {@link #hashKv}, without blocking. */
     public CompletableFuture<HashKvResult> hashKvAsync(Endpoint endpoint, long revision) {
-        var request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return ask(endpoint, MaintenanceGrpc.getHashKVMethod(), request).thenApply(ResponseMessages::of);
-    }
-
-    /** Sends a request once, to one server. */
-    private <Q, A> CompletableFuture<A> ask(Endpoint endpoint, MethodDescriptor<Q, A> method, Q request) {
-        return UnaryCall.start(connections.only(endpoint), method, request, RequestKind.PROBE, config.requestTimeout());
+        return maintenance.hashKv(endpoint, revision);
     }
 
     /**
@@ -568,36 +503,6 @@ public final class KvClient implements AutoCloseable {
     @Override
     public void close() {
         connections.close();
-    }
-
-    private <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request, Op op) {
-        return session != null && canBeAnsweredAgain(op)
-                ? session.write(method, request)
-                : send(method, request, RequestKind.of(op));
-    }
-
-    /**
-     * Whether a session can repeat this operation. The cluster records the outcomes of a session's writes, but not the
-     * data that they have read.
-     */
-    private static boolean canBeAnsweredAgain(Op op) {
-        return switch (op) {
-            case Get get -> false;
-            case Put put -> put.previous() != Previous.RETURNED;
-            case Delete delete -> delete.previous() != Previous.RETURNED;
-            case Txn txn ->
-                !txn.isReadOnly()
-                        && Stream.concat(txn.success().stream(), txn.failure().stream())
-                                .allMatch(inner -> inner instanceof Put put && canBeAnsweredAgain(put));
-        };
-    }
-
-    <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, RequestKind kind) {
-        return send(method, request, kind, config.requestTimeout());
-    }
-
-    <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, RequestKind kind, Duration timeout) {
-        return UnaryCall.start(connections, method, request, kind, timeout);
     }
 
     Duration requestTimeout() {

@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Safe for use by many threads. The methods throw the same exceptions as those of {@link KvClient}.
  */
 public final class Leases {
-    private final KvClient client;
+    private final RequestSender sender;
 
-    Leases(KvClient client) {
-        this.client = client;
+    Leases(RequestSender sender) {
+        this.sender = sender;
     }
 
     /**
@@ -36,7 +36,7 @@ public final class Leases {
     public CompletableFuture<LeaseGrantResult> grantAsync(Duration ttl) {
         long seconds = ttl.plusSeconds(1).minusNanos(1).toSeconds();
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
-        return client.send(LeaseGrpc.getLeaseGrantMethod(), request, RequestKind.REPEATABLE_WRITE)
+        return sender.send(LeaseGrpc.getLeaseGrantMethod(), request, RequestKind.REPEATABLE_WRITE)
                 .thenApply(ResponseMessages::of);
     }
 
@@ -66,7 +66,7 @@ public final class Leases {
 
     CompletableFuture<LeaseRevokeResult> revoke(long id, RequestKind kind) {
         var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-        return client.send(LeaseGrpc.getLeaseRevokeMethod(), request, kind).thenApply(ResponseMessages::of);
+        return sender.send(LeaseGrpc.getLeaseRevokeMethod(), request, kind).thenApply(ResponseMessages::of);
     }
 
     /**
@@ -91,14 +91,14 @@ public final class Leases {
 
     /** Like {@link #keepAliveForResult}, without blocking. */
     public CompletableFuture<LeaseKeepAliveResult> keepAliveForResultAsync(long id) {
-        return keepAliveWithin(id, client.requestTimeout());
+        return keepAliveWithin(id, sender.requestTimeout());
     }
 
     /** Shortens the request timeout to {@code limit}, so that another server is tried while the lease still lasts. */
     CompletableFuture<LeaseKeepAliveResult> keepAliveWithin(long id, Duration limit) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        var timeout = limit.compareTo(client.requestTimeout()) < 0 ? limit : client.requestTimeout();
-        return client.send(LeaseGrpc.getLeaseKeepAliveMethod(), request, RequestKind.REPEATABLE_WRITE, timeout)
+        var timeout = limit.compareTo(sender.requestTimeout()) < 0 ? limit : sender.requestTimeout();
+        return sender.send(LeaseGrpc.getLeaseKeepAliveMethod(), request, RequestKind.REPEATABLE_WRITE, timeout)
                 .thenApply(answer -> {
                     if (answer.getTTL() <= 0) {
                         throw new RequestRefusedException("etcdserver: requested lease not found", "NOT_FOUND", null);
@@ -119,7 +119,7 @@ public final class Leases {
     public CompletableFuture<LeaseTimeToLiveResult> timeToLiveAsync(long id) {
         var request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-        return client.send(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RequestKind.READ)
+        return sender.send(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RequestKind.READ)
                 .thenApply(ResponseMessages::of);
     }
 
@@ -130,7 +130,7 @@ public final class Leases {
 
     /** Like {@link #list}, without blocking. */
     public CompletableFuture<LeaseListResult> listAsync() {
-        return client.send(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), RequestKind.READ)
+        return sender.send(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), RequestKind.READ)
                 .thenApply(ResponseMessages::of);
     }
 }
