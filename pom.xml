@@ -20,10 +20,13 @@
   </licenses>
 
   <modules>
+    <module>raft-core/common</module>
     <module>raft-core</module>
     <module>raft-core/explorer</module>
     <module>kv-client</module>
     <module>kv-server</module>
+    <module>jepsen-lite/checker</module>
+    <module>jepsen-lite/model-checker</module>
     <module>jepsen-lite</module>
     <module>raft-core/exercises</module>
     <module>kv-server/distribution</module>
@@ -90,6 +93,8 @@
     <raftkv.test.tags>!slow</raftkv.test.tags>
     <raftkv.test.quiet>true</raftkv.test.quiet>
     <raftkv.test.names>false</raftkv.test.names>
+    <!-- "none" in a module that is not a program of the archive. -->
+    <raftkv.class-path.phase>package</raftkv.class-path.phase>
     <!-- Runs programs during the build. -->
     <raftkv.java>${java.home}/bin/java</raftkv.java>
   </properties>
@@ -144,6 +149,11 @@
 
       <dependency>
         <groupId>io.raftkv</groupId>
+        <artifactId>raft-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
         <artifactId>raft-core</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -155,6 +165,16 @@
       <dependency>
         <groupId>io.raftkv</groupId>
         <artifactId>kv-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>jepsen-lite-checker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>jepsen-lite-model-checker</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -342,6 +362,12 @@
         </plugin>
 
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
+        </plugin>
+
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.2</version>
@@ -470,7 +496,7 @@
               <!-- The names of these jars, for the archive, in which all programs share one directory. -->
               <?m2e ignore?>
               <id>names-of-jars</id>
-              <phase>package</phase>
+              <phase>${raftkv.class-path.phase}</phase>
               <goals>
                 <goal>build-classpath</goal>
               </goals>
@@ -493,6 +519,8 @@
             <java>
               <includes>
                 <include>src/main/java/**/*.java</include>
+                <include>testkit/src/main/java/**/*.java</include>
+                <include>course/src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
               </includes>
               <palantirJavaFormat/>
@@ -583,6 +611,52 @@
         <raftkv.test.quiet>false</raftkv.test.quiet>
         <raftkv.test.names>true</raftkv.test.names>
       </properties>
+    </profile>
+    <profile>
+      <!-- Maven prints two lines for each step, also if it has nothing to do. -->
+      <id>no-test-resources</id>
+      <activation>
+        <file>
+          <missing>${basedir}/src/test/resources</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testResources</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The same for the main resources. A module that takes some from elsewhere names the phase again. -->
+      <id>no-resources</id>
+      <activation>
+        <file>
+          <missing>${basedir}/src/main/resources</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-resources</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The build needs a later JDK than the one that runs Maven, and so a compiler in a process of its own. -->

@@ -20,6 +20,7 @@
     <ratis.version>3.3.0</ratis.version>
     <!-- Not a library. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <raftkv.class-path.phase>none</raftkv.class-path.phase>
   </properties>
 
   <dependencies>

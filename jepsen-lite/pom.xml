@@ -23,7 +23,19 @@
   <dependencies>
     <dependency>
       <groupId>io.raftkv</groupId>
+      <artifactId>jepsen-lite-checker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>jepsen-lite-model-checker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
       <artifactId>kv-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-common</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftkv</groupId>
@@ -92,8 +104,11 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
+        <directory>course/src/main/resources</directory>
+      </resource>
+      <resource>
         <!-- The lessons show their own source. -->
-        <directory>src/main/java</directory>
+        <directory>course/src/main/java</directory>
         <includes>
           <include>io/raftkv/jepsen/lesson/**/*.java</include>
         </includes>
@@ -110,6 +125,24 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The lessons are not the tester, but were released in its jar. -->
+            <id>source-roots</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>course/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -19,6 +19,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raft-common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
     </dependency>

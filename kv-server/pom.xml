@@ -22,6 +22,10 @@
   <dependencies>
     <dependency>
       <groupId>io.raftkv</groupId>
+      <artifactId>raft-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId>
       <artifactId>raft-core</artifactId>
     </dependency>
     <dependency>

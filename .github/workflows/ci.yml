@@ -70,4 +70,4 @@ jobs:
       - run: raft-core\bin\exercise start elections
       - run: raft-core\bin\explorer --print
       - run: mvn -B package -Dmaven.test.skip=true
-      - run: mvn -B -pl raft-core test "-Dtest=io/raftkv/raft/core/*Test,io/raftkv/raft/scenario/**/*Test"
+      - run: mvn -B -pl raft-core -am test "-Dtest=io/raftkv/raft/core/*Test,io/raftkv/raft/scenario/**/*Test"

@@ -22,7 +22,7 @@ jobs:
       - run: raft-core/bin/explorer --print
       # The page in Chromium, which this machine has, and an example of each planted mistake.
       - run: >
-          mvn -B -pl raft-core,raft-core/explorer test -Draftkv.explorer.page=true
+          mvn -B -pl raft-core/explorer -am test -Draftkv.explorer.page=true
           -Dtest='PageTest,ForeignRecordingsTest,MistakesTest' -Dsurefire.failIfNoSpecifiedTests=false
 
   lessons:
@@ -144,7 +144,7 @@ jobs:
           -Draftkv.jepsen.histories.seed=${{ github.run_number }}000000 -Draftkv.test.flags="-ea -Xmx1g"
       # The default searches of "explore" find the planted mistakes of the core, and nothing in the real one.
       - run: >
-          mvn -B verify -DskipITs -Dtest=StateSpaceTest -Dsurefire.failIfNoSpecifiedTests=false
+          mvn -B verify -DskipITs -Dtest=StateSpaceTest,LaterSearchesTest -Dsurefire.failIfNoSpecifiedTests=false
           -Draftkv.explore.defaults=true -Draftkv.test.flags="-ea -Xmx2g"
       # Moves and drains of keyspaces that crashes and partitions interrupt.
       - run: >

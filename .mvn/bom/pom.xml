@@ -24,6 +24,11 @@
     <dependencies>
       <dependency>
         <groupId>io.raftkv</groupId>
+        <artifactId>raft-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
         <artifactId>raft-core</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -35,6 +40,16 @@
       <dependency>
         <groupId>io.raftkv</groupId>
         <artifactId>kv-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>jepsen-lite-checker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkv</groupId>
+        <artifactId>jepsen-lite-model-checker</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

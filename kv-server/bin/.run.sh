@@ -3,7 +3,7 @@
 
 # shellcheck source=raft-core/launcher/start.sh
 . "$(dirname -- "$self")/../../raft-core/launcher/start.sh"
-raftkv_find_build kv-server raft-core kv-client || exit 2
+raftkv_find_build kv-server raft-core/common raft-core kv-client || exit 2
 raftkv_find_cache
 
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"

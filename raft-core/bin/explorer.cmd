@@ -9,7 +9,7 @@ if "%~1"=="--help" exit /b 0
 exit /b 2
 
 :build
-call "%~dp0..\launcher\start.cmd" raft-core/explorer raft-core
+call "%~dp0..\launcher\start.cmd" raft-core/explorer raft-core/common raft-core
 if errorlevel 1 exit /b 2
 set "page=%root%\raft-core\explorer\target\page\explorer.html"
 if not exist "%page%" "%java%" %flags% -cp "%class_path%;%root%\raft-core\target\lib\*" io.raftkv.raft.explorer.build.PageBuild "%root%\raft-core\explorer" 1>&2

@@ -30,8 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftkv</groupId>
-      <artifactId>jepsen-lite</artifactId>
-      <version>${project.version}</version>
+      <artifactId>jepsen-lite-model-checker</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -99,7 +98,7 @@
                   </includes>
                 </resource>
                 <resource>
-                  <directory>../src/main/java</directory>
+                  <directory>../testkit/src/main/java</directory>
                   <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
                   <includes>
                     <include>io/raftkv/raft/world/*.java</include>

@@ -22,6 +22,7 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <raftkv.class-path.phase>none</raftkv.class-path.phase>
   </properties>
 
   <dependencies>

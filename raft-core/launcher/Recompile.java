@@ -58,6 +58,7 @@ final class Recompile {
     private final Node pom;
     private final FileTime built;
     private final List<Path> libraries;
+    private final List<Path> sourceRoots = new ArrayList<>();
 
     /** The libraries that are copies of other modules' jars, each with its original. */
     private final Map<Path, Path> originals = new TreeMap<>();
@@ -70,6 +71,9 @@ final class Recompile {
         this.pom = pomOf(module);
         this.built = Files.getLastModifiedTime(jar);
         this.libraries = files(jar.resolveSibling("lib"));
+        sourceRoots.add(module.resolve("src/main/java"));
+        texts(pom, "build/plugins/plugin/executions/execution/configuration/sources/source")
+                .forEach(further -> sourceRoots.add(module.resolve(further)));
         for (String other : texts(pomOf(root), "modules/module")) {
             String name = texts(pomOf(root.resolve(other)), "artifactId").getFirst();
             for (Path library : libraries) {
@@ -140,13 +144,14 @@ final class Recompile {
     /** The units that are new, changed or deleted. */
     private Set<String> changedUnits(Set<String> entries) throws IOException {
         var changed = unitsOf(entries);
-        Path sources = module.resolve("src/main/java");
-        for (Path file : files(sources)) {
-            String name = sources.relativize(file).toString();
-            if (name.matches("[^.-]+\\.java")) { // neither a package-info nor an editor's hidden file
-                String unit = name.replace(".java", "");
-                if (!changed.remove(unit) || isChanged(file)) {
-                    changed.add(unit);
+        for (Path sources : sourceRoots) {
+            for (Path file : files(sources)) {
+                String name = sources.relativize(file).toString();
+                if (name.matches("[^.-]+\\.java")) { // neither a package-info nor an editor's hidden file
+                    String unit = name.replace(".java", "");
+                    if (!changed.remove(unit) || isChanged(file)) {
+                        changed.add(unit);
+                    }
                 }
             }
         }
@@ -405,7 +410,8 @@ final class Recompile {
     // Files, jars and poms.
 
     private Path source(String unit) {
-        return module.resolve("src/main/java/" + unit + ".java");
+        var places = sourceRoots.stream().map(top -> top.resolve(unit + ".java")).toList();
+        return places.stream().filter(Files::exists).findFirst().orElse(places.getFirst());
     }
 
     private String classPath(Path own, Map<Path, Path> replacements) {

@@ -46,7 +46,12 @@ final class WindowsBuild {
     private static boolean isOutdated(Path stamp, Path root, List<String> modules) throws IOException {
         var sources = new ArrayList<>(
                 List.of("pom.xml", "raft-core/explorer/src/main/web", "raft-core/src/test/java/io/raftkv/raft/core"));
-        modules.forEach(module -> sources.addAll(List.of(module + "/pom.xml", module + "/src/main")));
+        for (String module : modules) {
+            for (String part : List.of("/pom.xml", "/src/main", "/testkit/src/main", "/course/src/main")) {
+                sources.add(module + part);
+            }
+        }
+        sources.removeIf(source -> !Files.exists(root.resolve(source)));
         long built = stamp.toFile().lastModified();
         for (String source : sources) {
             try (var files = Files.walk(root.resolve(source))) {

@@ -73,6 +73,7 @@ raftkv_is_outdated() (
     shift
     [ -d "$raftkv_root/$module/src/main" ] || exit
     set -- "$@" "$raftkv_root/$module/pom.xml" "$raftkv_root/$module/src/main"
+    set -- "$@" "$raftkv_root/$module/testkit/src/main" "$raftkv_root/$module/course/src/main" # further source roots, if it has them
     case $module in
       raft-core) set -- "$@" "$raftkv_root/raft-core/explorer/src/main/web" ;; # its jar contains the explorer's page
       raft-core/exercises) set -- "$@" "$raftkv_root/raft-core/src/test/java/io/raftkv/raft/core" ;; # and theirs these tests
@@ -140,6 +141,12 @@ raftkv_maven() (
       head -n 40 >&2
     raftkv_say "the build failed; Maven's whole output is in $raftkv_root/target/build.log"
     exit 1
+  fi
+  # Maven leaves the copy of a library that is not needed any longer, and its old classes could hide the current ones.
+  if [ -s "$1/target/class-path" ]; then
+    for library in "$1"/target/lib/*.jar; do
+      grep -qF "lib/${library##*/}" "$1/target/class-path" || rm -f "$library"
+    done
   fi
   raftkv_say "built in $(($(date +%s) - start)) s"
 )

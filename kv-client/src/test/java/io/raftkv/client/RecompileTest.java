@@ -48,7 +48,10 @@ class RecompileTest {
                   <artifactId>core</artifactId>
                   <build><resources><resource>
                     <directory>src/main/java/a</directory><targetPath>shown</targetPath>
-                  </resource></resources></build>
+                  </resource></resources>
+                  <plugins><plugin><executions><execution><configuration>
+                    <sources><source>kit/src/main/java</source></sources>
+                  </configuration></execution></executions></plugin></plugins></build>
                 </project>""");
         write("core/app/pom.xml", "<project><artifactId>my-app</artifactId></project>");
         String classes = root.resolve("classes").toString();
@@ -64,6 +67,7 @@ class RecompileTest {
                 core("Alias", "interface Alias { String TEXT = Name.TEXT; }"),
                 core("Base", "interface Base { void run(); }"),
                 core("Heir", "interface Heir extends Base {}"),
+                write("core/kit/src/main/java/a/Kit.java", "package a; class Kit { String text = Name.TEXT; }"),
                 core("Unused", "interface Unused { interface Inner {} }"),
                 write("core/app/src/main/java/b/Text.java", "package b; class Text { String text = a.Alias.TEXT; }"),
                 write(
@@ -92,6 +96,17 @@ class RecompileTest {
         assertThat(entry(CORE, "shown/Unused.java")).isEqualTo("missing");
         assertThat(entry(CORE, "a/Unused$Inner.class")).isEqualTo("missing");
         assertThat(root.resolve(COPY)).hasSameBinaryContentAs(root.resolve(CORE));
+    }
+
+    @Test
+    void furtherSourceRootsAreCompiledLikeTheFirst() throws Exception {
+        core("Name", "interface Name { String TEXT = \"after\"; }");
+        write("core/kit/src/main/java/a/Added.java", "package a; class Added {}");
+
+        assertThat(recompile()).isZero();
+
+        assertThat(entry(CORE, "a/Kit.class")).contains("after");
+        assertThat(entry(CORE, "a/Added.class")).contains("a/Added");
     }
 
     @Test

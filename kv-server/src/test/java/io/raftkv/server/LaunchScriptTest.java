@@ -155,6 +155,36 @@ class LaunchScriptTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"raft-core/common", "raft-core/testkit", "raft-core/course"})
+    void changeInAnySourceRootIsBuilt(String root) throws Exception {
+        writeSources();
+        var source = Files.createDirectories(installation.resolve(root + "/src/main"));
+        try (var files = Files.walk(installation)) {
+            for (var file : files.toList()) {
+                Files.setLastModifiedTime(file, LONG_AGO);
+            }
+        }
+        Files.createFile(source.resolve("Changed.java"));
+
+        assertThat(run(List.of())).first().asString().startsWith("mvn ");
+    }
+
+    @Test
+    void buildRemovesTheCopiesOfLibrariesThatAreNotNeeded() throws Exception {
+        writeSources();
+        Files.setLastModifiedTime(jar("kv-server"), LONG_AGO);
+        var target = installation.resolve("kv-server/target");
+        var needed = Files.createFile(target.resolve("lib/needed-1.jar"));
+        var former = Files.createFile(target.resolve("lib/former-1.jar"));
+        Files.writeString(target.resolve("class-path"), "lib/other-1.jar:lib/needed-1.jar");
+
+        run(List.of());
+
+        assertThat(needed).exists();
+        assertThat(former).doesNotExist();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"kv-server/bin/kv-server", "kv-server/bin/kvutl", "kv-client/bin/kvctl"})
     void installationWithoutSourcesIsNeverBuilt(String script) throws Exception {
         Files.setLastModifiedTime(jar("kv-server"), LONG_AGO);
@@ -310,7 +340,7 @@ class LaunchScriptTest {
 
     private void writeSources() throws IOException {
         Files.createFile(installation.resolve("pom.xml"));
-        for (var module : List.of("raft-core", "kv-client", "kv-server")) {
+        for (var module : List.of("raft-core/common", "raft-core", "kv-client", "kv-server")) {
             Files.createDirectories(installation.resolve(module + "/src/main"));
             Files.createFile(installation.resolve(module + "/pom.xml"));
         }

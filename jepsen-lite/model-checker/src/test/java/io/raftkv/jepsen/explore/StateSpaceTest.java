@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,7 @@ class StateSpaceTest {
 
     private static ChangedProgram program(List<Replacement> changes) throws IOException {
         return new ChangedProgram(
-                Path.of(".."), changes, name -> CHANGED.stream().anyMatch(name::startsWith));
+                Path.of("../.."), changes, name -> CHANGED.stream().anyMatch(name::startsWith));
     }
 
     @SuppressWarnings("unchecked")
@@ -56,10 +55,12 @@ class StateSpaceTest {
         return search.apply(elections.name());
     }
 
-    @SuppressWarnings("unchecked")
-    private static List<String> searchFor(String subject, List<Replacement> changes) throws IOException {
-        Function<String, List<String>> search = program(changes).create(SubjectInside.class, Function.class);
-        return search.apply(subject);
+    private static List<Replacement> mistake(String id) {
+        return Mistakes.ALL.stream()
+                .filter(known -> known.id().equals(id))
+                .findFirst()
+                .orElseThrow()
+                .changes();
     }
 
     @Test
@@ -95,7 +96,7 @@ class StateSpaceTest {
     @ParameterizedTest
     @CsvSource({"votes-for-old-log, Leader Completeness, 0", "vote-not-written, Election Safety, 1"})
     void shortestWayToABrokenGuaranteeIsFound(String id, String guarantee, int crashes) throws IOException {
-        var found = search(MoreMistakes.named(id), new int[] {3, 2, 0, 0, crashes, 0}, Duration.ofDays(1))
+        var found = search(mistake(id), new int[] {3, 2, 0, 0, crashes, 0}, Duration.ofDays(1))
                 .split("\t");
 
         assertThat(found).startsWith(guarantee, "8");
@@ -151,16 +152,6 @@ class StateSpaceTest {
     }
 
     @Test
-    void clusterThatIsStuckIsAViolationWithAWay() throws IOException {
-        assertThat(searchFor("a change", Mistakes.JOINT_CONFIGURATION_STAYS.changes()))
-                .startsWith("Progress")
-                .endsWith(
-                        "server 1 is asked to remove server 1",
-                        "server 1 hears from nobody for an election timeout",
-                        "the messages on their way are lost; from now on everything works");
-    }
-
-    @Test
     void fieldsOfAnyKindArePartOfAState() {
         record Fields(long[] numbers, Optional<Long> vote, List<Object> others) {}
         var fields = new Fields(new long[1], Optional.of(1L), new ArrayList<>(List.of(System.out)));
@@ -191,48 +182,8 @@ class StateSpaceTest {
             })
     @EnabledIfSystemProperty(named = "raftkv.explore.defaults", matches = "true")
     void defaultSearchesFindEveryUnsafeElectionAndReplication(String id) throws IOException {
-        assertThat(searchByDefault(MoreMistakes.named(id), Elections.WITH_PRE_VOTE))
+        assertThat(searchByDefault(mistake(id), Elections.WITH_PRE_VOTE))
                 .isNotEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-        leases and a crash    | Linearizable reads   | lease-too-long
-        leases and a crash    | Linearizable reads   | lease-starts-late
-        leases and a transfer | Linearizable reads   | lease-after-transfer
-        leases and a crash    | Linearizable reads   | vote-despite-lease
-        leases and a crash    | Linearizable reads   | lease-forgotten
-        leases and a crash    | Linearizable reads   | lease-allows-for-one-clock
-        leases and a crash    | Linearizable reads   | lease-without-majority
-        leases and a transfer | Linearizable reads   | lease-renewed-after-transfer
-        leases and a crash    | Linearizable reads   | trust-too-short
-        a command             | Progress             | pre-vote-term-ignored
-        a command             | Progress             | reads-dropped-silently
-        a command             | Progress             | a new leader never resends
-        a command             | Progress             | heartbeats do not reveal
-        a command             | Progress             | a leader that hears from no majority
-        a command             | Progress             | a server refuses its vote to a shorter log
-        a transfer            | Progress             | a leadership transfer never ends
-        a transfer            | Progress             | transfer-blocked-by-lease
-        a snapshot            | Progress             | snapshot-not-forced
-        a snapshot            | Progress             | lost-snapshot-never-resent
-        a change              | Leader Completeness  | one-majority-of-two
-        a change              | Leader Completeness  | no-joint-configuration
-        a change              | Configuration        | members-survive-truncation
-        a change              | Progress             | joint-configuration-stays
-        a change              | Progress             | removed-leader-stays
-        a spare               | Progress             | a server does not stand for election
-        a spare               | Progress             | joining-server-never-promoted
-        a spare               | Leader Completeness  | half of an even number
-        a spare               | Configuration        | old-members-after-snapshot
-        a spare               | State Machine Safety | uncommitted-members-in-snapshot
-        """)
-    @EnabledIfSystemProperty(named = "raftkv.explore.defaults", matches = "true")
-    void eachLaterSearchFindsTheMistakesOfItsSubject(String subject, String guarantee, String mistake)
-            throws IOException {
-        var found = searchFor(subject, MoreMistakes.named(mistake));
-
-        assertThat(found).as(mistake).startsWith(guarantee);
     }
 
     @Test

@@ -3,12 +3,13 @@ package io.raftkv.raft.mistake;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * A change of one source file. It cannot become outdated unnoticed, because it fails if the text to replace does not occur
  * exactly once.
  *
- * @param module the directory of the module
+ * @param module the directory of the module; the source may also be in a source root or module directly below it
  * @param type the full name of the top-level class
  * @param oldText the text to replace
  * @param newText the text that replaces it
@@ -22,8 +23,12 @@ public record Replacement(String module, String type, String oldText, String new
 
     /** The source as it is, in the project whose root directory is {@code project}. */
     public String source(Path project) throws IOException {
-        return Files.readString(
-                project.resolve(module).resolve("src/main/java").resolve(type.replace('.', '/') + ".java"));
+        String name = "src/main/java/" + type.replace('.', '/') + ".java";
+        Path top = project.resolve(module);
+        try (var below = Files.list(top)) {
+            var found = Stream.concat(Stream.of(top), below).filter(root -> Files.exists(root.resolve(name)));
+            return Files.readString(found.findFirst().orElse(top).resolve(name));
+        }
     }
 
     /**

@@ -71,13 +71,12 @@ final class ScriptCompiler {
     /** Identifies the sources and settings of a script. */
     private String fingerprint(List<Replacement> changes) throws IOException {
         var digest = sha256();
-        Path sources = module.resolve("../src/main/java/io/raftkv/raft");
         for (Path root : List.of(
                 module.resolve("../../pom.xml"),
                 module.resolve("pom.xml"),
                 module.resolve("src/main/java"),
-                sources.resolve("core"),
-                sources.resolve("world"))) {
+                module.resolve("../src/main/java/io/raftkv/raft/core"),
+                module.resolve("../testkit/src/main/java/io/raftkv/raft/world"))) {
             try (Stream<Path> files = Files.walk(root)) {
                 for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                     digest.update(Files.readAllBytes(file));

@@ -46,7 +46,7 @@ class MuseumTest {
             "wiped-voter",
             "applied-index-apart");
 
-    private static final Path SOURCES = Path.of("src/main/java/io/raftkv/raft");
+    private static final List<String> SOURCE_ROOTS = List.of("src/main/java", "common/src/main/java", "testkit/src/main/java");
     private static final Pattern MEMBER = Pattern.compile("([A-Z]\\w+)(?:\\.\\w+)?#(\\w+)");
 
     @Test
@@ -95,13 +95,13 @@ class MuseumTest {
     /** The text of each class by its name, without the scenarios. */
     private static Map<String, String> sourcesOfTheLibrary() throws IOException {
         var sources = new HashMap<String, String>();
-        try (Stream<Path> files = Files.walk(SOURCES)) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".java"))
-                    .filter(path -> !path.startsWith(SOURCES.resolve("scenario")))
-                    .toList()) {
+        for (String root : SOURCE_ROOTS) {
+        try (Stream<Path> files = Files.walk(Path.of(root))) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
                 sources.merge(
                         file.getFileName().toString().replace(".java", ""), Files.readString(file), String::concat);
             }
+        }
         }
         return sources;
     }
