@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.raftkv.common.HostResolver;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -120,7 +121,8 @@ final class EndpointChannel implements AutoCloseable {
     private ManagedChannel open() {
         // Half of the timeout, so that the name's second address can still be tried if the first does not answer.
         int connectMillis = Math.clamp(config.dialTimeout().toMillis() / 2, 1, Integer.MAX_VALUE);
-        var builder = NettyChannelBuilder.forTarget("endpoint:///").nameResolverFactory(EndpointResolver.of(endpoint));
+        var builder = NettyChannelBuilder.forTarget(HostResolver.TARGET)
+                .nameResolverFactory(EndpointLookup.resolverOf(endpoint));
         if (!config.keyspace().isEmpty()) {
             builder.intercept(new KeyspaceCheck(config.keyspace(), config.requestTimeout()));
         }

@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.raftkv.common.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;

@@ -5,11 +5,10 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.raftkv.raft.tls.Identity;
+import io.raftkv.raft.tls.PemFile;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ record TlsContext(
         if (config.serverCheck() == TlsConfig.ServerCheck.OFF) {
             context.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else {
-            config.trustedCa().ifPresent(file -> context.trustManager(new PemFile(file).certificates()));
+            config.trustedCa().ifPresent(file -> context.trustManager(new PemFile("", file).certificates()));
         }
         var own = config.identity().map(files -> identify(context, files)).orElse(null);
         try {
@@ -72,30 +71,15 @@ record TlsContext(
 
     /** Uses the first certificate that belongs to the key, whatever else the files contain. */
     private static X509Certificate identify(SslContextBuilder context, TlsConfig.Identity files) {
-        var certificates = new PemFile(files.certificate()).certificates();
+        var certificates = new PemFile("", files.certificate()).certificates();
         for (var candidate : certificates) {
-            var key = new PemFile(files.privateKey()).privateKeyOf(candidate.getPublicKey());
+            var key = new PemFile("", files.privateKey()).privateKeyOf(candidate.getPublicKey());
             if (key != null) {
-                context.keyManager(key, chain(candidate, certificates));
+                context.keyManager(key, Identity.chainOf(candidate, certificates));
                 return candidate;
             }
         }
         throw new IllegalArgumentException(
                 files.privateKey() + " does not have the private key of a certificate in " + files.certificate());
-    }
-
-    /** The certificate, followed by those of the authorities that have signed it. */
-    private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> certificates) {
-        var chain = new ArrayList<X509Certificate>();
-        var next = Optional.of(own);
-        while (next.isPresent()) {
-            var issuer = next.get().getIssuerX500Principal();
-            chain.add(next.get());
-            next = certificates.stream()
-                    .filter(candidate -> candidate.getSubjectX500Principal().equals(issuer))
-                    .filter(candidate -> !chain.contains(candidate))
-                    .findFirst();
-        }
-        return chain;
     }
 }

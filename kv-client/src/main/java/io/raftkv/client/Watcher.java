@@ -9,6 +9,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchProgressRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
+import io.raftkv.common.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

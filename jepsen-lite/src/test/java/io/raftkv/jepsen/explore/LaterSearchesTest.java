@@ -24,7 +24,8 @@ class LaterSearchesTest {
 
     @SuppressWarnings("unchecked")
     private static List<String> searchFor(String subject, List<Replacement> changes) throws IOException {
-        var program = new ChangedProgram(Path.of(".."), changes, name -> CHANGED.stream().anyMatch(name::startsWith));
+        var program = new ChangedProgram(
+                Path.of(".."), changes, name -> CHANGED.stream().anyMatch(name::startsWith));
         Function<String, List<String>> search = program.create(SubjectInside.class, Function.class);
         return search.apply(subject);
     }

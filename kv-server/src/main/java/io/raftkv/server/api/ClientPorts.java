@@ -11,6 +11,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.raftkv.common.EventLoops;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.server.api.flow.ChargedConnection;
@@ -72,7 +73,7 @@ public final class ClientPorts implements AutoCloseable {
 
     private static final Duration DRAIN_CHECK = Duration.ofMillis(10);
 
-    private final EventLoops loops = EventLoops.create();
+    private final EventLoops loops = EventLoops.forClients();
     private final HealthStatusManager health = new HealthStatusManager();
     private final CallLimit callLimit;
     private final OpenCalls calls;
@@ -261,7 +262,7 @@ public final class ClientPorts implements AutoCloseable {
                 .toList();
         var sockets = new ServerBootstrap()
                 .group(loops.acceptors(), loops.workers())
-                .channel(loops.channelType())
+                .channel(loops.serverSocketType())
                 .localAddress(address);
         var server = Http2.chosen()
                 .newServer(
@@ -294,7 +295,7 @@ public final class ClientPorts implements AutoCloseable {
         var routed = pagesOf(null);
         var bound = new ServerBootstrap()
                 .group(loops.acceptors(), loops.workers())
-                .channel(loops.channelType())
+                .channel(loops.serverSocketType())
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {

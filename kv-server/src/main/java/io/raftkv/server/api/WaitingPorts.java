@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.raftkv.common.EventLoops;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.Url;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +59,7 @@ public final class WaitingPorts implements AutoCloseable {
         var tls = ClientTls.contextOf(config, ClientTls.Versions.HTTP_1)
                 .map(SecuredChannels::new)
                 .orElse(null);
-        var threads = EventLoops.create();
+        var threads = EventLoops.forClients();
         loops = threads;
         config.client().listen().forEach(url -> listen(url, ClientPorts.CLIENT_FLAG, threads, tls));
         config.metricsUrls().forEach(url -> listen(url, ClientPorts.METRICS_FLAG, threads, tls));
@@ -67,7 +68,7 @@ public final class WaitingPorts implements AutoCloseable {
     private void listen(Url url, String flag, EventLoops threads, @Nullable SecuredChannels tls) {
         var bound = new ServerBootstrap()
                 .group(threads.acceptors(), threads.workers())
-                .channel(threads.channelType())
+                .channel(threads.serverSocketType())
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {

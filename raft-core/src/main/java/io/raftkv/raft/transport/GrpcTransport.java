@@ -5,6 +5,7 @@ import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.common.EventLoops;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.snapshot.SnapshotPart;
@@ -32,7 +33,7 @@ public final class GrpcTransport implements SharedTransport {
     private static final long STOP_MILLIS = 300;
 
     private final GrpcTransportConfig config;
-    private final TransportThreads loops;
+    private final EventLoops loops;
     private final TransportContext context;
     private final PeerTable peers;
     private final FreightCodec codec;
@@ -58,7 +59,7 @@ public final class GrpcTransport implements SharedTransport {
         this.config = config;
         var tls = TlsContexts.of(config.security());
         var http2 = Http2.chosen();
-        loops = TransportThreads.create("raft-transport-" + hex(config.self()));
+        loops = EventLoops.forPeers("raft-transport-" + hex(config.self()));
         context = new TransportContext(
                 config,
                 registry,

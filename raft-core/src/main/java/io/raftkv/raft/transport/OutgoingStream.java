@@ -36,7 +36,7 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
         this.owner = owner;
         var socket = new Bootstrap()
                 .group(loop)
-                .channel(context.loops().channelType())
+                .channel(context.loops().socketType())
                 .remoteAddress(address);
         var tls = context.tls();
         call = context.http2()

@@ -9,6 +9,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.bootstrap.ServerBootstrap;
+import io.raftkv.common.EventLoops;
+import io.raftkv.common.HostResolver;
 import io.raftkv.raft.http2.CallReset;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
@@ -69,8 +71,14 @@ public final class PeerChannels {
 
     @SuppressWarnings("deprecation") // the replacement would register the resolver for the whole program
     private NettyChannelBuilder to(InetSocketAddress address) {
+        var resolver = HostResolver.of(
+                Addresses.print(address),
+                channel -> HostLookup.SYSTEM.find(address),
+                cause -> Status.UNAVAILABLE
+                        .withDescription(Addresses.reason(cause))
+                        .withCause(cause));
         return Http2.secured(
-                NettyChannelBuilder.forTarget("server:///").nameResolverFactory(HostResolver.of(address)),
+                NettyChannelBuilder.forTarget(HostResolver.TARGET).nameResolverFactory(resolver),
                 tls == null ? null : tls.client());
     }
 
@@ -102,7 +110,7 @@ public final class PeerChannels {
         var http2 = Http2.chosen();
         var services = List.of(service.bindService(), noTransport);
         var settings = TransportContext.connectionSettings(MAX_MESSAGE_BYTES);
-        var threads = TransportThreads.create("raft-peer-port");
+        var threads = EventLoops.forPeers("raft-peer-port");
         var server = newServer(http2, address, threads, settings, tls, services, (remote, reason) -> {});
         try {
             server.start();
@@ -122,15 +130,15 @@ public final class PeerChannels {
     static Server newServer(
             Http2 http2,
             InetSocketAddress address,
-            TransportThreads threads,
+            EventLoops threads,
             ConnectionSettings settings,
             @Nullable TlsContexts tls,
             List<ServerServiceDefinition> services,
             BiConsumer<SocketAddress, String> onTlsFailure) {
         return http2.newServer(
                 new ServerBootstrap()
-                        .group(threads.group())
-                        .channel(threads.serverChannelType())
+                        .group(threads.workers())
+                        .channel(threads.serverSocketType())
                         .localAddress(address),
                 settings,
                 services,

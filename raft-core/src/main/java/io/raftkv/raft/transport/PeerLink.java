@@ -5,6 +5,7 @@ import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.raftkv.common.Backoff;
 import io.raftkv.raft.transport.PeerMeters.DropReason;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.net.InetSocketAddress;
@@ -314,7 +315,7 @@ final class PeerLink {
     }
 
     private void connectLater() {
-        state = new Waiting(loop.schedule(this::connect, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS));
+        state = new Waiting(loop.schedule(this::connect, backoff.nextNanos(), TimeUnit.NANOSECONDS));
     }
 
     private void drain() {

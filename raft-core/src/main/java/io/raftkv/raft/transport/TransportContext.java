@@ -3,6 +3,7 @@ package io.raftkv.raft.transport;
 import static java.util.Objects.requireNonNull;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.common.EventLoops;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record TransportContext(
         GrpcTransportConfig config,
         MeterRegistry registry,
-        TransportThreads loops,
+        EventLoops loops,
         Http2 http2,
         @Nullable TlsContexts tls,
         HostLookup hosts,

@@ -10,6 +10,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.common.EventLoops;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.transport.TestServers.Server;
 import io.raftkv.raft.transport.proto.RaftProto;
@@ -54,7 +55,7 @@ class ChangingPeersTest {
         var context = new TransportContext(
                 servers.config(1),
                 new SimpleMeterRegistry(),
-                TransportThreads.create("closing"),
+                EventLoops.forPeers("closing"),
                 Http2.chosen(),
                 null,
                 HostLookup.SYSTEM,

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.Message;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -18,17 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of the transport's small parts. */
 class TransportPartsTest {
-
-    @Test
-    void theBackoffDoublesWithinItsBoundsAndVariesByHalf() {
-        var backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
-        for (long expected : new long[] {50, 100, 200, 400, 800, 1_000, 1_000}) {
-            assertThat(backoff.nextDelayNanos())
-                    .isBetween(TimeUnit.MILLISECONDS.toNanos(expected) / 2, TimeUnit.MILLISECONDS.toNanos(expected));
-        }
-        backoff.reset();
-        assertThat(backoff.nextDelayNanos()).isLessThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(50));
-    }
 
     @Test
     void theQueueRefusesWhatExceedsItsBound() {

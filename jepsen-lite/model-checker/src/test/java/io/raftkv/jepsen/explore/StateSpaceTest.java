@@ -182,8 +182,7 @@ class StateSpaceTest {
             })
     @EnabledIfSystemProperty(named = "raftkv.explore.defaults", matches = "true")
     void defaultSearchesFindEveryUnsafeElectionAndReplication(String id) throws IOException {
-        assertThat(searchByDefault(mistake(id), Elections.WITH_PRE_VOTE))
-                .isNotEmpty();
+        assertThat(searchByDefault(mistake(id), Elections.WITH_PRE_VOTE)).isNotEmpty();
     }
 
     @Test

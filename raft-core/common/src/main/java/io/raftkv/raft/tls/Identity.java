@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A certificate with its private key.
@@ -38,13 +40,17 @@ public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
     public static Identity read(PemFile certificate, PemFile privateKey) {
         var certificates = certificate.certificates();
         var key = privateKey.privateKey();
-        var next = certificates.stream()
+        var own = certificates.stream()
                 .filter(candidate -> belongTogether(key, candidate.getPublicKey()))
-                .findFirst();
-        if (next.isEmpty()) {
-            throw privateKey.unusable("does not belong to a certificate in " + certificate.path());
-        }
+                .findFirst()
+                .orElseThrow(() -> privateKey.unusable("does not belong to a certificate in " + certificate.path()));
+        return new Identity(chainOf(own, certificates), key);
+    }
+
+    /** The certificate {@code own}, followed by those of {@code certificates} whose authorities have signed it. */
+    public static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> certificates) {
         var chain = new ArrayList<X509Certificate>();
+        var next = Optional.of(own);
         while (next.isPresent()) {
             var last = next.get();
             chain.add(last);
@@ -52,7 +58,7 @@ public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
                     .filter(candidate -> !chain.contains(candidate) && hasSigned(candidate, last))
                     .findFirst();
         }
-        return new Identity(chain, key);
+        return chain;
     }
 
     private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
@@ -115,9 +121,11 @@ public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
 
     /** Whether a signature by the private key is valid for the public key. */
     public static boolean belongTogether(PrivateKey privateKey, PublicKey publicKey) {
-        for (var kind : KeyKind.values()) {
+        var usual = Stream.of(KeyKind.values()).map(KeyKind::signature);
+        for (var algorithm :
+                Stream.concat(usual, Stream.of(publicKey.getAlgorithm())).toList()) {
             try {
-                var signature = Signature.getInstance(kind.signature());
+                var signature = Signature.getInstance(algorithm);
                 signature.initSign(privateKey);
                 signature.update((byte) 1);
                 byte[] signed = signature.sign();

@@ -16,6 +16,8 @@ import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
@@ -25,13 +27,14 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file in PEM, the text format of certificates and keys. It may contain several kinds of them, and text between them.
  * All methods read the file, and throw {@link IllegalArgumentException} with the setting and the file if it cannot be
  * used.
  *
- * @param setting the name of the setting that contains the path, for messages
+ * @param setting the name of the setting that contains the path, for messages; if it is empty, they name only the path
  * @param path where the file is
  */
 public record PemFile(String setting, Path path) {
@@ -125,17 +128,42 @@ public record PemFile(String setting, Path path) {
                     + " key with 'openssl pkcs8 -topk8 -nocrypt'");
         }
         try {
-            var key = Base64.getMimeDecoder().decode(pem.group(2));
-            var encoded = new PKCS8EncodedKeySpec(
-                    switch (pem.group(1)) {
-                        case "RSA " -> Pkcs8.ofRsa(key);
-                        case "EC " -> Pkcs8.ofEc(key);
-                        default -> key;
-                    });
+            var encoded = pkcs8(pem.group(1), Base64.getMimeDecoder().decode(pem.group(2)));
             return ofAnyKind(factory -> factory.generatePrivate(encoded));
         } catch (IllegalArgumentException damaged) {
             throw unusable(NO_SUPPORTED_KEY);
         }
+    }
+
+    /**
+     * The private key in the file, null if it does not belong to {@code publicKey}. Unlike {@link #privateKey()}, this also
+     * reads an EC key that does not name its curve, and every type of key that Java knows.
+     */
+    public @Nullable PrivateKey privateKeyOf(PublicKey publicKey) {
+        var pem = PRIVATE_KEY.matcher(text(bytes()));
+        if (!pem.find()) {
+            throw unusable("has no private key in PEM without a password");
+        }
+        try {
+            var encoded = Base64.getMimeDecoder().decode(pem.group(2));
+            var key = KeyFactory.getInstance(publicKey.getAlgorithm())
+                    .generatePrivate(
+                            pem.group(1).equals("EC ") && publicKey instanceof ECPublicKey ec
+                                    ? new ECPrivateKeySpec(Pkcs8.secretOfEc(encoded), ec.getParams())
+                                    : pkcs8(pem.group(1), encoded));
+            return Identity.belongTogether(key, publicKey) ? key : null;
+        } catch (GeneralSecurityException | IllegalArgumentException anotherKindOfKey) {
+            return null;
+        }
+    }
+
+    private static PKCS8EncodedKeySpec pkcs8(String label, byte[] key) {
+        return new PKCS8EncodedKeySpec(
+                switch (label) {
+                    case "RSA " -> Pkcs8.ofRsa(key);
+                    case "EC " -> Pkcs8.ofEc(key);
+                    default -> key;
+                });
     }
 
     /** The public key in the file, or that of its first certificate. */
@@ -189,6 +217,7 @@ public record PemFile(String setting, Path path) {
     }
 
     IllegalArgumentException unusable(String why) {
-        return new IllegalArgumentException(setting + " is " + path + ", which " + why);
+        return new IllegalArgumentException(
+                setting.isEmpty() ? path + " " + why : setting + " is " + path + ", which " + why);
     }
 }

@@ -1,5 +1,8 @@
 package io.raftkv.raft.tls;
 
+import java.math.BigInteger;
+import java.util.List;
+
 /**
  * Converts keys from older formats into those that Java reads, which is PKCS #8 for private keys. Many tools, such as
  * kubeadm, still write the older ones.
@@ -22,11 +25,26 @@ final class Pkcs8 {
      * @throws IllegalArgumentException if the key does not name its curve
      */
     static byte[] ofEc(byte[] key) {
-        var curve = Der.decode(Der.decode(key).getFirst().content()).stream()
+        var curve = fieldsOfEc(key).stream()
                 .filter(field -> field.tag() == Der.explicit(0))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("an EC key without its curve"));
         return of(key, EC_PUBLIC_KEY, curve.content());
+    }
+
+    /** The secret number of a key of the format SEC 1, which follows its version. */
+    static BigInteger secretOfEc(byte[] key) {
+        return new BigInteger(1, fieldsOfEc(key).get(1).content());
+    }
+
+    private static List<Der> fieldsOfEc(byte[] key) {
+        List<Der> fields = key.length == 0
+                ? List.of()
+                : Der.decode(Der.decode(key).getFirst().content());
+        if (fields.size() < 2) {
+            throw new IllegalArgumentException("an incomplete EC key");
+        }
+        return fields;
     }
 
     /** Converts a public key of the format PKCS #1 into that of certificates (RFC 5280, 4.1). */

@@ -1,5 +1,5 @@
 /**
- * TLS from PEM files, which are read again when they change. The transport uses this for connections between servers,
- * and a program can use it for its own ports.
+ * TLS from PEM files, which are read again when they change. The transport and the client use this for their
+ * connections, and a program can use it for its own ports.
  */
 package io.raftkv.raft.tls;

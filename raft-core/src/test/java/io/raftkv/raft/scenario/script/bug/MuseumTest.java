@@ -46,7 +46,8 @@ class MuseumTest {
             "wiped-voter",
             "applied-index-apart");
 
-    private static final List<String> SOURCE_ROOTS = List.of("src/main/java", "common/src/main/java", "testkit/src/main/java");
+    private static final List<String> SOURCE_ROOTS =
+            List.of("src/main/java", "common/src/main/java", "testkit/src/main/java");
     private static final Pattern MEMBER = Pattern.compile("([A-Z]\\w+)(?:\\.\\w+)?#(\\w+)");
 
     @Test
@@ -96,12 +97,13 @@ class MuseumTest {
     private static Map<String, String> sourcesOfTheLibrary() throws IOException {
         var sources = new HashMap<String, String>();
         for (String root : SOURCE_ROOTS) {
-        try (Stream<Path> files = Files.walk(Path.of(root))) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-                sources.merge(
-                        file.getFileName().toString().replace(".java", ""), Files.readString(file), String::concat);
+            try (Stream<Path> files = Files.walk(Path.of(root))) {
+                for (Path file :
+                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
+                    sources.merge(
+                            file.getFileName().toString().replace(".java", ""), Files.readString(file), String::concat);
+                }
             }
-        }
         }
         return sources;
     }

@@ -1,4 +1,4 @@
-package io.raftkv.client;
+package io.raftkv.raft.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PemFileTest {
+class KeyOfCertificateTest {
 
     @TempDir
     Path directory;
@@ -49,6 +49,22 @@ class PemFileTest {
                 .isNull();
     }
 
+    @Test
+    void aKeyOfATypeThatServersDoNotSupportIsReadToo() throws Exception {
+        var dsa = keys("DSA", 1024);
+
+        assertThat(parse("PRIVATE KEY", dsa, 0)).isEqualTo(dsa.getPrivate());
+    }
+
+    @Test
+    void anIncompleteKeyBelongsToNoCertificate() throws Exception {
+        var ec = keys("EC", 256);
+
+        for (int missing = 29; missing < ec.getPrivate().getEncoded().length; missing++) {
+            assertThat(parse("EC PRIVATE KEY", ec, missing)).isNull();
+        }
+    }
+
     private static KeyPair keys(String kind, int bits) throws Exception {
         var generator = KeyPairGenerator.getInstance(kind);
         generator.initialize(bits);
@@ -59,6 +75,6 @@ class PemFileTest {
         var encoded = keys.getPrivate().getEncoded();
         var text = Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(encoded, headerBytes, encoded.length));
         var pem = "-----BEGIN " + format + "-----\n" + text + "\n-----END " + format + "-----\n";
-        return new PemFile(Files.writeString(directory.resolve("client.key"), pem)).privateKeyOf(keys.getPublic());
+        return new PemFile("", Files.writeString(directory.resolve("client.key"), pem)).privateKeyOf(keys.getPublic());
     }
 }

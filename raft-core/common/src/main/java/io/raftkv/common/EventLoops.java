@@ -1,0 +1,111 @@
+package io.raftkv.common;
+
+import io.grpc.Server;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ReflectiveChannelFactory;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The threads that read from and write to sockets, and the type of these sockets: epoll's if its native library is
+ * available, otherwise Java's own. The threads start when they are first needed.
+ *
+ * @param acceptors accept connections
+ * @param workers do all other work; may be the same as the acceptors
+ */
+public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
+
+    private static final int CORES_FOR_ONE_THREAD = 4;
+
+    /** How long the threads may take to close their sockets when they are stopped. */
+    private static final long STOP_MILLIS = 500;
+
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
+
+    /**
+     * Threads that serve all peers of a transport in both directions. On a machine with few cores there is only one, so
+     * messages to two peers need one wake-up.
+     */
+    public static EventLoops forPeers(String name) {
+        var group = group(name, Runtime.getRuntime().availableProcessors() <= CORES_FOR_ONE_THREAD ? 1 : 2);
+        return new EventLoops(group, group);
+    }
+
+    /**
+     * One thread that only accepts connections, and a worker for every two cores. The other half of the cores is left for
+     * processing the calls. Also, the more connections a thread serves, the more calls it hands over in one batch.
+     */
+    public static EventLoops forClients() {
+        if (!Epoll.isAvailable() && System.getProperty("os.name", "").equals("Linux") && !HAS_WARNED.getAndSet(true)) {
+            LoggerFactory.getLogger(EventLoops.class)
+                    .warn(
+                            "epoll is not available, so a peer that vanishes is noticed later; if the temporary directory is read-only or noexec, name another with RAFTKV_JAVA_OPTS=-Dio.netty.native.workdir=DIR cause={}",
+                            String.valueOf(Epoll.unavailabilityCause()));
+        }
+        int workers = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        return new EventLoops(group("accept", 1), group("client", workers));
+    }
+
+    private static EventLoopGroup group(String name, int threads) {
+        var handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers);
+    }
+
+    /** The type of the sockets that connect. */
+    public Class<? extends Channel> socketType() {
+        return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /** The type of the sockets that listen. */
+    public Class<? extends ServerChannel> serverSocketType() {
+        return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    }
+
+    /** The next worker, in turn. */
+    public EventLoop next() {
+        return workers.next();
+    }
+
+    /** A listening socket with a handler that receives the accepted connections. */
+    public ServerChannel newServerChannel(ChannelHandler handler) {
+        var channel = new ReflectiveChannelFactory<>(serverSocketType()).newChannel();
+        channel.pipeline().addLast(handler);
+        return channel;
+    }
+
+    /** Stops the threads when this server has terminated. Does not block. */
+    public void closeAfter(Server server) {
+        Thread.startVirtualThread(() -> {
+            try {
+                server.awaitTermination();
+                close();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /** Closes all sockets and stops the threads. Returns when they have stopped, or after a short timeout. */
+    public void close() {
+        var stopping = Stream.of(acceptors, workers)
+                .distinct()
+                .map(group -> group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS))
+                .toList();
+        stopping.forEach(stopped -> stopped.awaitUninterruptibly(2 * STOP_MILLIS));
+    }
+}
