@@ -198,6 +198,28 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <!-- With the two modules that come with this library. -->
+          <sourcepath>src/main/java:checker/src/main/java:model-checker/src/main/java:course/src/main/java</sourcepath>
+          <groups>
+            <group>
+              <title>Test</title>
+              <packages>io.raftkv.jepsen:io.raftkv.jepsen.junit:io.raftkv.jepsen.run:io.raftkv.jepsen.sim:io.raftkv.jepsen.process:io.raftkv.jepsen.node:io.raftkv.jepsen.workload:io.raftkv.jepsen.nemesis:io.raftkv.jepsen.shrink:io.raftkv.jepsen.report:io.raftkv.jepsen.history:io.raftkv.jepsen.model:io.raftkv.jepsen.checker:io.raftkv.jepsen.trace</packages>
+            </group>
+            <group>
+              <title>Learn</title>
+              <packages>io.raftkv.jepsen.explore:io.raftkv.jepsen.lesson:io.raftkv.jepsen.lesson.clock:io.raftkv.jepsen.lesson.crdt:io.raftkv.jepsen.lesson.delivery:io.raftkv.jepsen.lesson.partition:io.raftkv.jepsen.lesson.session:io.raftkv.jepsen.lesson.transaction</packages>
+            </group>
+            <group>
+              <title>Internal</title>
+              <packages>io.raftkv.*</packages>
+            </group>
+          </groups>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -134,6 +134,26 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <groups>
+            <group>
+              <title>Embed</title>
+              <packages>io.raftkv.client</packages>
+            </group>
+            <group>
+              <title>Generated</title>
+              <packages>io.raftkv.client.proto*</packages>
+            </group>
+            <group>
+              <title>Internal</title>
+              <packages>io.raftkv.*</packages>
+            </group>
+          </groups>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -179,6 +179,32 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <!-- With raft-common, which comes with this library, and without the generated classes. -->
+          <sourcepath>src/main/java:common/src/main/java:testkit/src/main/java:course/src/main/java</sourcepath>
+          <groups>
+            <group>
+              <title>Embed</title>
+              <packages>io.raftkv.raft:io.raftkv.raft.node:io.raftkv.raft.host:io.raftkv.raft.snapshot:io.raftkv.raft.storage:io.raftkv.raft.transport:io.raftkv.raft.tls</packages>
+            </group>
+            <group>
+              <title>Test</title>
+              <packages>io.raftkv.raft.sim</packages>
+            </group>
+            <group>
+              <title>Learn</title>
+              <packages>io.raftkv.raft.core:io.raftkv.raft.world:io.raftkv.raft.scenario</packages>
+            </group>
+            <group>
+              <title>Internal</title>
+              <packages>io.raftkv.*</packages>
+            </group>
+          </groups>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

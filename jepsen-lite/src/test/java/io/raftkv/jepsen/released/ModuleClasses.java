@@ -1,5 +1,10 @@
 package io.raftkv.jepsen.released;
 
+import io.raftkv.jepsen.checker.Checker;
+import io.raftkv.jepsen.explore.StateSpace;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.tls.PemFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -7,16 +12,30 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The classes of a module, in a directory or in a jar. */
 final class ModuleClasses {
 
     private static final String SUFFIX = ".class";
 
+    /** A module that was split off another one, which must still bring it to its users. */
+    record Part(Class<?> memberOfWhole, String whole, Class<?> member, String artifact) {}
+
+    static final List<Part> PARTS = List.of(
+            new Part(RaftNode.class, "raft-core", PemFile.class, "raft-common"),
+            new Part(TestSpec.class, "jepsen-lite", Checker.class, "jepsen-lite-checker"),
+            new Part(TestSpec.class, "jepsen-lite", StateSpace.class, "jepsen-lite-model-checker"));
+
     private ModuleClasses() {}
 
-    /** All classes of the module that a class belongs to, not initialized. */
+    /** All classes of the module that a class belongs to and of its {@link #PARTS}, not initialized. */
     static List<Class<?>> of(Class<?> member) {
+        var parts = PARTS.stream().filter(part -> part.memberOfWhole() == member).map(Part::member);
+        return Stream.concat(Stream.of(member), parts).flatMap(each -> beside(each).stream()).toList();
+    }
+
+    private static List<Class<?>> beside(Class<?> member) {
         try {
             var location = Path.of(
                     member.getProtectionDomain().getCodeSource().getLocation().toURI());

@@ -1,5 +1,8 @@
 package io.raftkv.jepsen.released;
 
+import io.raftkv.common.Internal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -7,8 +10,12 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.regex.Pattern;
@@ -21,25 +28,55 @@ final class PublicClasses {
     private static final Pattern PACKAGE = Pattern.compile("\\b([a-z]\\w*\\.)+");
     private static final String OWN = "io.raftkv.";
 
-    /** Public only because the server uses it. Its documentation says that it is not part of the interface. */
-    private static final String INTERNAL = "io.raftkv.raft.http2";
+    /** The names of the classes that a release has offered. */
+    private static final Set<String> RELEASED = released();
 
     private PublicClasses() {}
 
     /**
      * The public classes of the module that {@code member} belongs to, except for those generated from {@code .proto}
-     * files.
+     * files, and those that are {@link Internal} and were never released.
      */
     static Offer of(Class<?> member) {
+        return of(ModuleClasses.of(member));
+    }
+
+    static Offer of(List<Class<?>> types) {
         var offer = new Offer();
-        ModuleClasses.of(member).stream()
-                .filter(type -> isPublic(type) && !type.getPackageName().contains(".proto"))
-                .filter(type -> !type.getPackageName().equals(INTERNAL))
+        types.stream()
+                .filter(type -> isOffered(type) && !isGenerated(type))
                 .forEach(type -> describe(type, offer.partsOf(type.getName())));
         return offer;
     }
 
-    private static boolean isPublic(Class<?> type) {
+    static boolean isOffered(Class<?> type) {
+        return isPublic(type) && (!isInternal(type) || RELEASED.contains(type.getName()));
+    }
+
+    static boolean isGenerated(Class<?> type) {
+        return type.getPackageName().contains(".proto");
+    }
+
+    /** Whether the type, a type around it or its package has the mark. */
+    static boolean isInternal(Class<?> type) {
+        return type.isAnnotationPresent(Internal.class)
+                || type.getPackage().isAnnotationPresent(Internal.class)
+                || type.getEnclosingClass() != null && isInternal(type.getEnclosingClass());
+    }
+
+    private static Set<String> released() {
+        var names = new HashSet<String>();
+        try (var files = Files.walk(Path.of("src", "test", "resources", "released"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.readAllLines(file).stream().filter(line -> line.startsWith(OWN)).forEach(names::add);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return names;
+    }
+
+    static boolean isPublic(Class<?> type) {
         return Modifier.isPublic(type.getModifiers())
                 && (type.getEnclosingClass() == null || isPublic(type.getEnclosingClass()));
     }
@@ -50,7 +87,7 @@ final class PublicClasses {
             parts.add(type.isInterface() ? "can be implemented" : "can be extended");
         }
         supertypes(type).stream()
-                .filter(supertype -> supertype.getName().startsWith(OWN) && isPublic(supertype)
+                .filter(supertype -> supertype.getName().startsWith(OWN) && isOffered(supertype)
                         || Throwable.class.isAssignableFrom(type)
                         || supertype == AutoCloseable.class)
                 .forEach(supertype -> parts.add("is a " + supertype.getSimpleName()));

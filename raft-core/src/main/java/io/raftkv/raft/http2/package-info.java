@@ -13,4 +13,7 @@
  *
  * <p>It accepts messages compressed with gzip, but compresses none. It ignores priorities and never pushes.
  */
+@Internal
 package io.raftkv.raft.http2;
+
+import io.raftkv.common.Internal;

@@ -4,4 +4,7 @@
  * <p>Nothing is remembered between two runs. Each plan follows from the file and from what the cluster says now, and the
  * cluster is safe after each of its steps. So a run may be interrupted anywhere.
  */
+@Internal
 package io.raftkv.client.ctl.apply;
+
+import io.raftkv.common.Internal;

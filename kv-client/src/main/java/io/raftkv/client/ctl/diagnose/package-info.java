@@ -3,4 +3,7 @@
  * io.raftkv.client.ctl.diagnose.Diagnosis} judges them without any input or output. A fact that a server does not
  * report, because it is older or an etcd, never leads to a finding.
  */
+@Internal
 package io.raftkv.client.ctl.diagnose;
+
+import io.raftkv.common.Internal;

@@ -6,4 +6,7 @@
  *
  * <p>The numbers are those of the systems' public issue trackers.
  */
+@Internal
 package io.raftkv.raft.scenario.script.bug;
+
+import io.raftkv.common.Internal;
