@@ -1,5 +1,6 @@
 package io.raftkv.jepsen;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -18,6 +19,27 @@ class PackageDependenciesTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.raftkv.raft..", "io.raftkv.server..", "io.raftkv.client..");
+
+    @ArchTest
+    static final ArchRule modelCheckerKnowsOnlyTheCoreAndItsWorld = classes()
+            .that()
+            .resideInAPackage("io.raftkv.jepsen.explore..")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.raftkv.jepsen.explore..",
+                    "io.raftkv.raft.core..",
+                    "io.raftkv.raft.world..",
+                    "java..",
+                    "org.jspecify..");
+
+    @ArchTest
+    static final ArchRule onlyCommandsKnowTheLessons = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.raftkv.jepsen.lesson..", "io.raftkv.jepsen.command..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.raftkv.jepsen.lesson..");
 
     @ArchTest
     static final ArchRule historiesKnowOnlyThemselves = noClasses()

@@ -31,8 +31,11 @@ final class ModuleClasses {
 
     /** All classes of the module that a class belongs to and of its {@link #PARTS}, not initialized. */
     static List<Class<?>> of(Class<?> member) {
-        var parts = PARTS.stream().filter(part -> part.memberOfWhole() == member).map(Part::member);
-        return Stream.concat(Stream.of(member), parts).flatMap(each -> beside(each).stream()).toList();
+        var parts =
+                PARTS.stream().filter(part -> part.memberOfWhole() == member).map(Part::member);
+        return Stream.concat(Stream.of(member), parts)
+                .flatMap(each -> beside(each).stream())
+                .toList();
     }
 
     private static List<Class<?>> beside(Class<?> member) {

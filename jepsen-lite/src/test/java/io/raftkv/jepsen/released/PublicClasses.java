@@ -68,7 +68,9 @@ final class PublicClasses {
         var names = new HashSet<String>();
         try (var files = Files.walk(Path.of("src", "test", "resources", "released"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Files.readAllLines(file).stream().filter(line -> line.startsWith(OWN)).forEach(names::add);
+                Files.readAllLines(file).stream()
+                        .filter(line -> line.startsWith(OWN))
+                        .forEach(names::add);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -57,7 +57,8 @@ class VisibleApiTest {
 
         /** The types and packages on the first page. */
         List<String> links() throws IOException {
-            return found(LINK, Files.readString(directory.resolve("src/main/javadoc/overview.html")), 1).toList();
+            return found(LINK, Files.readString(directory.resolve("src/main/javadoc/overview.html")), 1)
+                    .toList();
         }
 
         List<Class<?>> typesOnTheFirstPage() throws IOException {
@@ -73,8 +74,13 @@ class VisibleApiTest {
     void firstPageNamesFewTypesAndNoInternalOne(Library library) throws IOException {
         var names = library.publicTypes.stream().flatMap(type -> Stream.of(type.getName(), type.getPackageName()));
 
-        assertThat(library.links()).isNotEmpty().hasSizeLessThanOrEqualTo(MOST_TYPES_ON_THE_FIRST_PAGE).isSubsetOf(names.toList());
-        assertThat(library.typesOnTheFirstPage()).filteredOn(PublicClasses::isInternal).isEmpty();
+        assertThat(library.links())
+                .isNotEmpty()
+                .hasSizeLessThanOrEqualTo(MOST_TYPES_ON_THE_FIRST_PAGE)
+                .isSubsetOf(names.toList());
+        assertThat(library.typesOnTheFirstPage())
+                .filteredOn(PublicClasses::isInternal)
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -93,7 +99,9 @@ class VisibleApiTest {
     /** The next release would freeze the signature, and so the type. */
     @Test
     void noVisibleTypeNamesOneThatMayChange() throws IOException {
-        assertThat(namedByVisibleTypes()).filteredOn(type -> !PublicClasses.isOffered(type)).isEmpty();
+        assertThat(namedByVisibleTypes())
+                .filteredOn(type -> !PublicClasses.isOffered(type))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -102,7 +110,8 @@ class VisibleApiTest {
         var groups = new HashMap<String, String>();
         GROUP.matcher(Files.readString(library.directory.resolve("pom.xml")))
                 .results()
-                .forEach(group -> Stream.of(group.group(2).split(":")).forEach(name -> groups.put(name.strip(), group.group(1))));
+                .forEach(group ->
+                        Stream.of(group.group(2).split(":")).forEach(name -> groups.put(name.strip(), group.group(1))));
 
         assertThat(library.publicTypes.stream().map(Class::getPackage).distinct())
                 .filteredOn(each -> each.isAnnotationPresent(Internal.class)
@@ -114,12 +123,17 @@ class VisibleApiTest {
     @Test
     void internalTypeIsFrozenOnlyIfItWasReleased() {
         var released = SimilarWord.class;
-        assertThat(List.<Class<?>>of(released, Backoff.class, PublicExamples.Marked.class, PublicExamples.Marked.Nested.class))
+        assertThat(List.<Class<?>>of(
+                        released, Backoff.class, PublicExamples.Marked.class, PublicExamples.Marked.Nested.class))
                 .allMatch(PublicClasses::isPublic)
                 .allMatch(PublicClasses::isInternal);
 
         var offer = PublicClasses.of(List.of(
-                released, Backoff.class, PublicExamples.Marked.class, PublicExamples.Marked.Nested.class, PublicExamples.Unmarked.class));
+                released,
+                Backoff.class,
+                PublicExamples.Marked.class,
+                PublicExamples.Marked.Nested.class,
+                PublicExamples.Unmarked.class));
 
         assertThat(offer.print())
                 .containsExactly(
@@ -151,7 +165,10 @@ class VisibleApiTest {
         while (!open.isEmpty()) {
             Class<?> type = open.remove();
             if (named.add(type) && !PublicClasses.isInternal(type)) {
-                found(OWN_NAME, signaturesOf(type), 0).map(byName::get).filter(Objects::nonNull).forEach(open::add);
+                found(OWN_NAME, signaturesOf(type), 0)
+                        .map(byName::get)
+                        .filter(Objects::nonNull)
+                        .forEach(open::add);
             }
         }
         return named;
@@ -159,7 +176,10 @@ class VisibleApiTest {
 
     private static String signaturesOf(Class<?> type) {
         var parts = new ArrayList<String>(List.of(type.getNestHost().getName()));
-        Stream.of(type.getClasses()).filter(nested -> !PublicClasses.isInternal(nested)).map(Class::getName).forEach(parts::add);
+        Stream.of(type.getClasses())
+                .filter(nested -> !PublicClasses.isInternal(nested))
+                .map(Class::getName)
+                .forEach(parts::add);
         Stream.of(type.getFields()).map(Field::toGenericString).forEach(parts::add);
         Stream.<Executable>concat(Stream.of(type.getMethods()), Stream.of(type.getConstructors()))
                 .map(Executable::toGenericString)
