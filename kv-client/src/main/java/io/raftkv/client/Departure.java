@@ -3,6 +3,7 @@ package io.raftkv.client;
 import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
+import io.raftkv.common.Internal;
 
 /**
  * A tracer for safe retries. Observes whether a call may have left this process, and whether its server says that it
@@ -12,6 +13,7 @@ import io.grpc.Metadata;
  * a stream was never written to a socket, so no server has seen it. Once created, a stream passes through queues that
  * gRPC does not report on reliably, so a created stream counts as sent.
  */
+@Internal
 public final class Departure extends ClientStreamTracer.Factory {
     /** The trailer with which raft-kv says {@value #NONE} if an error alone does not show that a write had no effect. */
     private static final Metadata.Key<String> EFFECT =

@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import io.netty.handler.ssl.JdkSslContext;
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** What a server's port for clients shows besides the API: its pages and its certificate. Safe for use by many threads. */
+@Internal
 public final class ServerPort {
     private static final int MAX_PAGE_BYTES = 16 << 20;
     private static final int MAX_ERROR_BYTES = 1_000;

@@ -1,9 +1,11 @@
 package io.raftkv.client;
 
 import io.grpc.Status;
+import io.raftkv.common.Internal;
 import java.util.Map;
 
 /** The retry decision: what a failed attempt says about the effect of its request. This keeps a write from being executed twice. */
+@Internal
 public enum Verdict {
     /** The request had no effect, and would be refused again. */
     REFUSED,

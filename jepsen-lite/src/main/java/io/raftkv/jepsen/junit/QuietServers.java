@@ -5,6 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.raftkv.common.Internal;
 
 /**
  * Silences the servers under test in a project without a configuration for Logback. They fail all the time, and say so;
@@ -12,6 +13,7 @@ import ch.qos.logback.core.spi.ContextAwareBase;
  * configuration.
  */
 @ConfiguratorRank(ConfiguratorRank.NOMINAL)
+@Internal
 public final class QuietServers extends ContextAwareBase implements Configurator {
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Latency;
 import io.raftkv.jepsen.run.NodeProgram;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  * @param usual has the program, and all values that are not drawn
  * @param drawn what is drawn, besides the pace of the faults and how long a key is in use
  */
+@Internal
 public record NodeDraw(TestSpec usual, Set<Part> drawn) {
 
     /** What can be drawn. */

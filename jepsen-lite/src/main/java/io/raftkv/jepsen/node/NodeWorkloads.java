@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.AppendChecker;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.CounterChecker;
@@ -24,6 +25,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The workloads for programs, with Maelstrom's names and messages. */
+@Internal
 public final class NodeWorkloads {
 
     private record Entry(String name, String description, BiFunction<TestSpec, NodeProgram, NodeWorkload> maker) {}

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.process;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Workloads;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param workloads at least one
  * @param faults the names to choose from; a name may be several, joined by {@code +}
  */
+@Internal
 public record ProcessDraw(List<String> workloads, List<String> faults) {
 
     /** They use only requests that {@code store} makes, too, so their turn comes last. */

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.process;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
@@ -16,6 +17,7 @@ import java.util.function.Function;
  *
  * @param world runs a test once
  */
+@Internal
 public record ProcessTrial(Function<TestSpec, TestResult> world) {
 
     private static final Duration QUICK_START = ProcessRecovery.LIMIT.dividedBy(4);

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.process;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * RocksDB, and the code that connects these. They run one at a time and take about a quarter of the time. First each
  * workload has a short race at one server; after that, clusters under faults and races alternate. Thread-safe.
  */
+@Internal
 public final class RealRuns {
 
     /** The simulation finds half of all mistakes sooner, and its runs can be replayed. */

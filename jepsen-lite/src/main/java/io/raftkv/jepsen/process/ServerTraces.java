@@ -2,6 +2,7 @@ package io.raftkv.jepsen.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.report.MessageRow;
@@ -27,6 +28,7 @@ import java.util.regex.Pattern;
  * The traces of a run's servers, one {@link io.raftkv.raft.node.TraceFile} for each, and one of the tester with the faults.
  * All have the time of this machine, so the explorer can also play the files back together.
  */
+@Internal
 public final class ServerTraces implements Retelling {
 
     private static final String SUFFIX = ".trace";

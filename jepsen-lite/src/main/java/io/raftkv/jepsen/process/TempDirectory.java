@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.process;
 
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
  * The temporary files of one run, and the clean-up after it, in reverse order and also if the user interrupts the run. Any thread
  * may call it.
  */
+@Internal
 public final class TempDirectory implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TempDirectory.class);

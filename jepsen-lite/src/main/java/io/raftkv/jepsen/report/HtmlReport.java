@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.report;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * run, the findings, and the history. The page is also well-formed XML, works on paper and with the keyboard, and
  * follows the reader's choice of light or dark.
  */
+@Internal
 public final class HtmlReport {
 
     /** The most findings with an enlarged drawing. */

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.report;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Conclusion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import javax.xml.stream.XMLStreamReader;
 import org.jspecify.annotations.Nullable;
 
 /** An overview of the reports under a directory, the latest first. */
+@Internal
 public final class ReportIndex {
 
     /** The depth of the search, which finds directories such as {@code store/register/2026-11-01T10-00}. */

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.report;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.util.Locale;
  * Serves the reports under a directory to browsers on the same machine. {@code /} is the current overview, and any
  * other path the file with that path. Files outside the directory are never served, not even through a symbolic link.
  */
+@Internal
 public final class ReportServer implements AutoCloseable {
 
     private final Path root;

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.report;
 
+import io.raftkv.common.Internal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -13,6 +14,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code jepsen-lite serve}: shows the reports under a directory until it is interrupted. */
 @Command(name = "serve", description = "Shows the reports under a directory in a browser on this machine.")
+@Internal
 public final class ServeCommand implements Callable<Integer> {
 
     @Spec

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.report;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** What the servers did around a violation, for the explorer. */
+@Internal
 public final class ServerRecording {
 
     /** More lines about the violation would hide the rest; the report has them all. */

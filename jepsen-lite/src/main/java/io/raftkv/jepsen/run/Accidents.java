@@ -1,8 +1,10 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.Internal;
 import java.util.List;
 
 /** Unexpected exceptions: tells the exceptions that reveal a bug in a server from those with which it refuses a request or meets a fault. */
+@Internal
 public final class Accidents {
 
     /** Faults, a small machine or a shutdown can cause these. */

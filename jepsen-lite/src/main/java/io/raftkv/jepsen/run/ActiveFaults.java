@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Killed servers are not recorded: {@link Fault.Restart} starts every server that it names, because a server may also have
  * stopped by itself. For one thread at a time.
  */
+@Internal
 public final class ActiveFaults {
 
     /**

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.run;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Invocation;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread drives it; any thread may call {@link #began}.
  */
+@Internal
 public final class ClientProcess {
 
     private final Recorder recorder;

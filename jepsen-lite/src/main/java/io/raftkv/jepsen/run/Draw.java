@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param workload the only workload; null to draw one
  * @param nemesis the only faults, as in a {@link TestSpec}; null to draw some
  */
+@Internal
 public record Draw(@Nullable String workload, @Nullable String nemesis) {
 
     /** No store survives it, so it would be found every time. */

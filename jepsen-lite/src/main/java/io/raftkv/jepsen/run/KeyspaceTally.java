@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
  * @param lostMachines machines that were lost or removed, and that the catalog has forgotten
  * @param lostReplicas replicas that were lost on a machine that stayed, and have left their keyspace
  */
+@Internal
 public record KeyspaceTally(
         long moves, long movesOnRequest, long movesDuringFaults, long drains, long lostMachines, long lostReplicas) {
 

@@ -9,6 +9,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.TextFile;
@@ -30,6 +31,7 @@ import java.util.regex.Pattern;
  * {@code program} is present only if one was tested, {@code conditions} only if they are not the usual ones, {@code operations} only if not all are selected; {@code kinds} and {@code atEvents} of a
  * finding only if it is a violation.
  */
+@Internal
 public final class RunFile {
 
     private static final String FORMAT = "jepsen-lite-run";

@@ -1,9 +1,11 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** A file is not a saved run. The message names the file, the error, and what was expected. */
+@Internal
 public final class RunFileException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -1,10 +1,12 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.util.ArrayList;
 
 /** The course of a run, which is the same in every {@link World}. */
+@Internal
 public final class Runner {
 
     private Runner() {}

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.shrink;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.world.DeltaDebugging;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.function.Predicate;
  * Delta debugging: removes as many items of a list as possible, in pieces that become smaller (ddmin, Zeller 1999), and finally in
  * pairs, because the start and the end of a fault can often be removed only together.
  */
+@Internal
 public final class Fewer {
 
     /** Longer lists have too many pairs to try. */

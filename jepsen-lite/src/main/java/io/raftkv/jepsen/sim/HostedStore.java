@@ -8,6 +8,7 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.kv.ReplicatedStore;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * A replica of a key-value store on a {@link io.raftkv.raft.host.RaftHost}, from its start to its end. It has keys and
  * transactions, but none of the services that need timers.
  */
+@Internal
 public final class HostedStore implements Store {
 
     private static final int MAX_TXN_OPERATIONS = 128;

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.workload.KeyVersions;
@@ -14,6 +15,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Tells what happened in a simulated run by repeating it, once for each part that is asked for. */
+@Internal
 public final class RepeatedRun implements Retelling {
 
     /** A recording has at most about this many events, the last ones, so that a report stays small. */

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the tests of successive seeds side by side, until one finds a violation or the time is up. An object is for one
  * search.
  */
+@Internal
 public final class Search {
 
     /**

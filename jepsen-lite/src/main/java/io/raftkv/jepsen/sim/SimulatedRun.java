@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
@@ -45,6 +46,7 @@ import java.util.function.Supplier;
  *
  * @param <A> the kind of operation of the clients
  */
+@Internal
 public final class SimulatedRun<A extends Invocation> {
 
     private static final int TRACE_CAPACITY = 400;

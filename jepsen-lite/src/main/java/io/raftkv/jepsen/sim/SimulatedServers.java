@@ -5,6 +5,7 @@ import io.raftkv.client.proto.etcdserverpb.AlarmMember;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.KeyVersions;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Complete key-value servers. Each has a node with its log, and a store that loses everything since its last flush in a
  * crash. Compared with a real server, only gRPC's transport and RocksDB are missing.
  */
+@Internal
 public final class SimulatedServers implements Servers<Attempt> {
 
     private static final int MAX_TXN_OPERATIONS = 128;

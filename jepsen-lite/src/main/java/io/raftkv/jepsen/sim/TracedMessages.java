@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.MessageRow.Change;
 import io.raftkv.jepsen.report.MessageRow.Weight;
@@ -29,6 +30,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Converts a trace to the rows of a drawing. A new leader is marked where its first request of a term appears. */
+@Internal
 public final class TracedMessages {
 
     private record Route(long from, long to, Class<?> kind) {}

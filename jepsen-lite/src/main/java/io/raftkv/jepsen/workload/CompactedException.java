@@ -1,9 +1,12 @@
 package io.raftkv.jepsen.workload;
 
+import io.raftkv.common.Internal;
+
 /**
  * A read asked for a revision that the store has already compacted. Nothing was changed, and this is not an error of
  * the store.
  */
+@Internal
 public final class CompactedException extends NotDoneException {
     private static final long serialVersionUID = 1;
 

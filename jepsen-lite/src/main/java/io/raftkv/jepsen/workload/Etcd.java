@@ -7,8 +7,10 @@ import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.mvccpb.KeyValue;
+import io.raftkv.common.Internal;
 
 /** Short forms for requests of etcd's API. */
+@Internal
 public final class Etcd {
 
     private Etcd() {}

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.workload;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.KeyspacesChecker;
 import io.raftkv.jepsen.checker.Verdict;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A keyspace that is removed and added again is another one. So the history names it by a <em>label</em>: {@code
  * events}, then {@code events.2}. Its keys there are such as {@code events.2/r0}.
  */
+@Internal
 public final class KeyspacesWorkload implements Workload {
 
     /** The name of this workload. */

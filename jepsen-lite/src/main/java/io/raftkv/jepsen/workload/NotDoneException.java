@@ -1,8 +1,10 @@
 package io.raftkv.jepsen.workload;
 
+import io.raftkv.common.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The operation had no effect and never will, so it may be recorded as failed. */
+@Internal
 public class NotDoneException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,5 +1,6 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
 import java.lang.reflect.RecordComponent;
@@ -13,6 +14,7 @@ import java.util.Map;
  * Writes the values of a {@link JsonTrace} and a {@link Recording} as JSON. Records are written by their components, so a
  * field that is added to a message also appears in the trace.
  */
+@Internal
 public final class Json {
 
     /** Represents null, because the collections used here cannot contain it. */

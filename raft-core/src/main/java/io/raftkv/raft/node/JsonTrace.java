@@ -1,5 +1,6 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.storage.FileTrouble;
@@ -38,6 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Used by one thread. If a line cannot be written, the trace ends there and the server continues.
  */
+@Internal
 public final class JsonTrace implements StepObserver {
 
     /** Not static, so that a {@link Recording} needs no logging library. */

@@ -1,5 +1,6 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keeps no file open. Used by one thread at a time.
  */
+@Internal
 public final class CheckedFile {
     private final Disk disk;
     private final String directory;

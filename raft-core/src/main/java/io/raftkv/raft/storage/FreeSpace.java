@@ -1,5 +1,6 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.common.Internal;
 import java.io.IOException;
 
 /**
@@ -10,6 +11,7 @@ import java.io.IOException;
  * <p>The file system is asked once a second, and more often only while the log grows fast or after a refusal. In
  * between, the growth of the log is subtracted.
  */
+@Internal
 public final class FreeSpace {
     private static final long MEASURED_EVERY_NANOS = 1_000_000_000;
     private static final long MEASURED_EVERY_BYTES = 8 << 20;

@@ -1,5 +1,6 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.SnapshotMetadata;
@@ -18,6 +19,7 @@ import java.util.List;
  *
  * <p>Used by one thread at a time. Methods throw {@link StorageException} if the disk fails.
  */
+@Internal
 public final class JournaledLog {
     private static final String EPOCH_PATH = "epoch";
 

@@ -1,5 +1,6 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -13,6 +14,7 @@ import java.util.TreeSet;
  *
  * <p>Any thread may ask; only the thread that uses the {@link RaftStorage} may change the list.
  */
+@Internal
 public final class Participants {
     static final String NAME = "participants";
 

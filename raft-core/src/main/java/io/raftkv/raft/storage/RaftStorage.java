@@ -1,5 +1,6 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Used by one thread at a time. That thread must not be interrupted, because the JDK closes the files of an
  * interrupted thread.
  */
+@Internal
 public final class RaftStorage implements AutoCloseable {
     private final Disk disk;
     private final AutoCloseable lock;

@@ -1,5 +1,6 @@
 package io.raftkv.raft.storage;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used by one thread at a time. All methods throw {@link StorageException} if the disk fails.
  */
+@Internal
 public final class SnapshotInbox {
     private final Disk disk;
     private final String directory;

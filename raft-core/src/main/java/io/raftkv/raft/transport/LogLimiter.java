@@ -1,5 +1,6 @@
 package io.raftkv.raft.transport;
 
+import io.raftkv.common.Internal;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -8,6 +9,7 @@ import java.util.function.LongSupplier;
  * Decides whether a problem should be logged: when it is new, but not each time it repeats. A problem that has not
  * occurred for a minute counts as new. Remembers a bounded number of problems. Thread-safe.
  */
+@Internal
 public final class LogLimiter {
 
     private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -11,6 +11,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.raftkv.common.EventLoops;
 import io.raftkv.common.HostResolver;
+import io.raftkv.common.Internal;
 import io.raftkv.raft.http2.CallReset;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connections to other services of a server, on the same port as the transport ({@link GrpcTransportConfig#services}).
  */
+@Internal
 public final class PeerChannels {
 
     /** gRPC's default. */

@@ -1,5 +1,6 @@
 package io.raftkv.raft.tls;
 
+import io.raftkv.common.Internal;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +14,7 @@ import java.util.List;
  * @param content the bytes after the length
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
+@Internal
 public record Der(int tag, byte[] content) {
 
     static final int BOOLEAN = 0x01;

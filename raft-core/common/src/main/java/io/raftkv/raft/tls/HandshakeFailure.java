@@ -1,11 +1,13 @@
 package io.raftkv.raft.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
+import io.raftkv.common.Internal;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.regex.Pattern;
 
 /** Explains why a TLS handshake failed, in particular which of the two sides has refused the other's certificate. */
+@Internal
 public final class HandshakeFailure {
 
     /** Java's message for an alert by which the other side has refused a certificate (RFC 8446, 6.2). */

@@ -1,5 +1,6 @@
 package io.raftkv.raft.tls;
 
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param chain the certificate, followed by any intermediate certificates
  * @param privateKey the key of the first certificate
  */
+@Internal
 public record Identity(List<X509Certificate> chain, PrivateKey privateKey) {
 
     /** Copies the list. */

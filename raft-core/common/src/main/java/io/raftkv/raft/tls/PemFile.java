@@ -1,5 +1,6 @@
 package io.raftkv.raft.tls;
 
+import io.raftkv.common.Internal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param setting the name of the setting that contains the path, for messages; if it is empty, they name only the path
  * @param path where the file is
  */
+@Internal
 public record PemFile(String setting, Path path) {
 
     /** The labels of certificates, including the one that old versions of OpenSSL write. */

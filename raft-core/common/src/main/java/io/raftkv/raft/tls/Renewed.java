@@ -1,5 +1,6 @@
 package io.raftkv.raft.tls;
 
+import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the type of the value, which must be immutable
  */
+@Internal
 public final class Renewed<T> implements Supplier<T> {
 
     private static final Logger log = LoggerFactory.getLogger(Renewed.class);

@@ -3,12 +3,14 @@ package io.raftkv.raft.tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
+import io.raftkv.common.Internal;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /** Uses the current context for each new connection. */
+@Internal
 public final class RenewedSslContext extends SslContext {
 
     private final Supplier<SslContext> current;

@@ -1,5 +1,6 @@
 package io.raftkv.raft.tls;
 
+import io.raftkv.common.Internal;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import javax.security.auth.x500.X500Principal;
  * Creates a certificate that is signed with its own key, for servers that encrypt connections without a certificate
  * authority. Others can only trust it if they have a copy of it.
  */
+@Internal
 public final class SelfSigned {
 
     private static final byte[] ECDSA_WITH_SHA256 = {0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 4, 3, 2};

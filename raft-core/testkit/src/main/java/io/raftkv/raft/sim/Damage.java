@@ -1,5 +1,6 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.common.Internal;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
  * Damaged copies of a file or request, to test the parser that reads it: some bytes are changed, missing or repeated, or
  * the end is cut off. The same seed always gives the same copy.
  */
+@Internal
 public final class Damage {
 
     /** Bytes that often have a special meaning in text or binary formats. */

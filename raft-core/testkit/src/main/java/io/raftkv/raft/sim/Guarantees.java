@@ -1,5 +1,6 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
@@ -15,6 +16,7 @@ import java.util.Map;
  * Checks the five guarantees of {@link Figure3} on the servers of a simulation, after each of their events. Each
  * check examines only what has changed on that server since the last one.
  */
+@Internal
 public final class Guarantees {
 
     /** Thrown when a guarantee is violated. */

@@ -1,5 +1,6 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.common.Internal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.Set;
  * The links to cut for partitions with well-known names in distributed systems testing. All methods are pure. Where the
  * order of the servers matters, another order gives another partition of the same kind.
  */
+@Internal
 public final class Partitions {
 
     private Partitions() {}

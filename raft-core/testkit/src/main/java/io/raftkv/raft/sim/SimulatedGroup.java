@@ -1,6 +1,7 @@
 package io.raftkv.raft.sim;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.Environment;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * One of the further groups on the machines of a {@link SimulatedCluster}. It starts the group's nodes, and checks
  * their {@link Guarantees} after each of their events.
  */
+@Internal
 public final class SimulatedGroup {
 
     private final Supplier<String> name;

@@ -1,6 +1,7 @@
 package io.raftkv.raft.sim;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.Environment;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node may stop by itself after its disk has failed, lied or been damaged. This is recorded. If it stops for any other
  * reason, the program has a bug, which is reported.
  */
+@Internal
 public final class SimulatedServer<R> {
 
     /** A node with its environment, which is new at each start. */

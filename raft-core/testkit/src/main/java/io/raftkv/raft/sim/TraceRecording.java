@@ -1,5 +1,6 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.node.CommandText;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.snapshot.SnapshotPart;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Turns the events of a {@link Trace#withSteps} into a {@link Recording}, which the explorer plays back. */
+@Internal
 public final class TraceRecording {
 
     private static final Pattern STARTS = Pattern.compile("S\\d+ starts");
