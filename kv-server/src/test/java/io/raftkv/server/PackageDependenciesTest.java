@@ -1,6 +1,7 @@
 package io.raftkv.server;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -40,8 +41,9 @@ class PackageDependenciesTest {
             .that()
             .resideInAPackage("io.raftkv.client..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.raftkv.server..", "io.raftkv.raft..")
+            .dependOnClassesThat(resideInAnyPackage("io.raftkv.server..", "io.raftkv.raft..")
+                    // This package is in raft-common, below both.
+                    .and(resideOutsideOfPackage("io.raftkv.raft.tls")))
             .allowEmptyShould(true);
 
     /** {@code server} itself connects all parts. Nothing below it may depend on the gRPC services. */
