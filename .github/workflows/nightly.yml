@@ -444,7 +444,7 @@ jobs:
       # The other implementation keeps working.
       - run: >
           mvn -B -ntp test -pl kv-server -am -Draftkv.http2=grpc-netty -Dsurefire.failIfNoSpecifiedTests=false
-          -Dtest='io.raftkv.raft.transport.*Test,io.raftkv.server.api.*Test'
+          -Dtest='io.raftkv.raft.transport.*Test,io/raftkv/server/api/**/*Test'
 
   ratios:
     runs-on: ubuntu-latest

@@ -84,7 +84,7 @@ train() (
   scratch=$(mktemp -d || mktemp -d "$cache/training.XXXXXX") || exit
   trap 'rm -rf "$scratch"' EXIT
   java_options='' raftkv_print_arguments=''
-  (raftkv_exec_with_flags "$make_flag=$1" -- io.raftkv.server.rehearsal.Rehearsal "$scratch" "${load_seconds}000")
+  (raftkv_exec_with_flags "$make_flag=$1" -- io.raftkv.server.training.TrainingRun "$scratch" "${load_seconds}000")
 )
 raftkv_provide_archive "$archive" train
 

@@ -4,20 +4,27 @@ import io.raftkv.client.ctl.Commit;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.ListenException;
-import io.raftkv.server.api.ClientPorts;
-import io.raftkv.server.api.ForwardingService;
-import io.raftkv.server.api.LocalKeyspaces;
 import io.raftkv.server.api.PeerDiscoveryService;
-import io.raftkv.server.api.WaitingPorts;
+import io.raftkv.server.api.port.ClientPorts;
+import io.raftkv.server.api.port.WaitingPorts;
+import io.raftkv.server.api.route.ForwardingService;
+import io.raftkv.server.api.route.LocalKeyspaces;
 import io.raftkv.server.auth.Tokens;
 import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.faults.AdjustableClock;
 import io.raftkv.server.faults.ClockPage;
+import io.raftkv.server.lifecycle.Lifecycle;
+import io.raftkv.server.lifecycle.ThreadShare;
+import io.raftkv.server.machine.FirstMember;
+import io.raftkv.server.machine.FurtherKeyspaces;
+import io.raftkv.server.machine.Monitoring;
+import io.raftkv.server.machine.ReplicaHealth;
+import io.raftkv.server.machine.ThisMachine;
+import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.ClusterIdentity;
-import io.raftkv.server.members.Enrolment;
-import io.raftkv.server.members.Member;
+import io.raftkv.server.members.ClusterMember;
 import io.raftkv.server.members.MemberRemovedException;
 import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.observe.HttpEndpoints;
@@ -46,20 +53,20 @@ import org.slf4j.LoggerFactory;
 /**
  * One server. Starts its parts, from the disk up to the client ports, and stops them in reverse order.
  *
- * <p>{@link ThisMachine} is what a server has once. On it runs its replica of the first keyspace,
- * the {@link FirstReplica}, and replicas of any {@link FurtherKeyspaces}.
+ * <p>{@link ThisMachine} is what a server has once. It is a {@link FirstMember}, and may host replicas of {@link
+ * FurtherKeyspaces}.
  */
 public final class KvServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(KvServer.class);
 
-    private final OpenParts parts;
+    private final Lifecycle parts;
     private final ClusterIdentity identity;
-    private final FirstReplica first;
+    private final FirstMember first;
     private final FurtherKeyspaces further;
     private final CompletionStage<Void> failure;
 
-    private KvServer(OpenParts parts, ClusterIdentity identity, FirstReplica first, FurtherKeyspaces further) {
+    private KvServer(Lifecycle parts, ClusterIdentity identity, FirstMember first, FurtherKeyspaces further) {
         this.parts = parts;
         this.identity = identity;
         this.first = first;
@@ -87,7 +94,7 @@ public final class KvServer implements AutoCloseable {
      * @throws MemberRemovedException if this member was removed from the cluster
      */
     public static KvServer start(ServerConfig config, LongSupplier clock) {
-        var parts = new OpenParts();
+        var parts = new Lifecycle();
         try {
             return open(config, clock, parts);
         } catch (StorageException e) {
@@ -102,10 +109,10 @@ public final class KvServer implements AutoCloseable {
         }
     }
 
-    private static KvServer open(ServerConfig config, LongSupplier clock, OpenParts parts) {
+    private static KvServer open(ServerConfig config, LongSupplier clock, Lifecycle parts) {
         var certificateExpiry = new CertificateExpiry(config);
-        parts.repeat("certificate-expiry", Duration.ZERO, Duration.ofDays(1), certificateExpiry::look);
-        parts.repeat(
+        parts.repeatBlocking("certificate-expiry", Duration.ZERO, Duration.ofDays(1), certificateExpiry::look);
+        parts.repeatBlocking(
                 "heap-return", HeapReturn.BETWEEN_LOOKS, HeapReturn.BETWEEN_LOOKS, HeapReturn.ofThisProcess()::look);
         var tokens = Tokens.of(config.auth().tokens());
         var monitoring = new Monitoring(config, parts);
@@ -113,13 +120,13 @@ public final class KvServer implements AutoCloseable {
         var waitingPorts = parts.add(new WaitingPorts(config));
         requireAccess(config.dataDir());
         ForcedCluster.prepare(config, peerClient, waitingPorts::show);
-        var enrolment = new Enrolment(config, peerClient, waitingPorts::show);
-        if (!enrolment.hasData()) {
-            enrolment.checkFounder();
+        var bootstrap = new Bootstrap(config, peerClient, waitingPorts::show);
+        if (!bootstrap.hasData()) {
+            bootstrap.checkFounder();
             // Checked before the peer port is used, because the user may have to choose other ports.
             ClientPorts.check(config);
         }
-        var identity = enrolment.identify();
+        var identity = bootstrap.identify();
         RocksStore.loadLibrary(); // before Netty, which would create a mistyped temporary directory
         var meters = parts.add(new Meters(Version.own(), Commit.id()));
         certificateExpiry.register(meters.registry());
@@ -129,18 +136,18 @@ public final class KvServer implements AutoCloseable {
         budget.register(meters.registry());
         var forwarding = new ForwardingService(local, budget, () -> ThreadShare.pool("forwarded", 1));
         var transport = parts.add(ThisMachine.transport(config, identity, List.of(discovery, forwarding), meters));
-        var machine = new ThisMachine(config, identity, clock, meters, transport, discovery, peerClient, tokens);
+        var machine = new ThisMachine(
+                config, identity, clock, meters, transport, discovery, peerClient, tokens, monitoring.observer(meters));
 
-        var first = new FirstReplica(machine, enrolment, waitingPorts, parts);
+        var first = new FirstMember(machine, bootstrap, waitingPorts, parts);
         var node = first.replica().node();
         first.checkForCorruption();
-        var observer = monitoring.start(meters, node, peerClient, clock);
-        var further = new FurtherKeyspaces(machine, first, local, observer, parts);
-        var services = first.openServices(further.service());
+        monitoring.watchPeers(machine, node);
+        var further = new FurtherKeyspaces(machine, first, local, parts);
+        var routes = further.routes(first.serve(further.service(), pages(first, further.health(), machine)));
         waitingPorts.close();
-        var ports = parts.add(ClientPorts.open(
-                config, services, pages(first, further.health(), machine), budget, observer, further.routes()));
-        Practice.begin(config, ports, parts);
+        var ports = parts.add(ClientPorts.open(config, routes, budget));
+        WarmUp.begin(config, ports, parts);
         logStart(config, identity, node);
         return new KvServer(parts, identity, first, further);
     }
@@ -199,7 +206,7 @@ public final class KvServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        further.handOver();
+        further.transferLeadership();
         parts.close();
     }
 
@@ -215,8 +222,8 @@ public final class KvServer implements AutoCloseable {
         return new AdjustableClock(System::nanoTime);
     }
 
-    private static HttpEndpoints pages(FirstReplica first, ReplicaHealth health, ThisMachine machine) {
-        var pages = new HashMap<>(first.healthPages(health::troubles));
+    private static HttpEndpoints pages(FirstMember first, ReplicaHealth health, ThisMachine machine) {
+        var pages = new HashMap<>(first.replica().healthPages(health::troubles));
         pages.put("/version", new VersionPage(Version.API, Version.own(), Commit.id()));
         pages.put("/metrics", new MetricsPage(machine.meters()));
         machine.meters().beforeEachScrape(health::updateMeters);
@@ -239,7 +246,7 @@ public final class KvServer implements AutoCloseable {
     private static void logStart(ServerConfig config, ClusterIdentity identity, RaftNode<?> node) {
         // The identity has the members at the first start. A member that has just joined knows only those.
         var current = node.status().configuration().members();
-        var members = current.isEmpty() ? identity.members().stream().map(Member::id) : current.stream();
+        var members = current.isEmpty() ? identity.members().stream().map(ClusterMember::id) : current.stream();
         LOG.info(
                 "server started name={} member={} cluster={} members={} clientUrls={} peerUrls={} dataDir={}"
                         + " version={} commit={}",

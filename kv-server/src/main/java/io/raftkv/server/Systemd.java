@@ -97,7 +97,7 @@ final class Systemd implements AutoCloseable {
         }
         var unused = request.get().whenComplete((answer, failure) -> {
             if (failure == null) {
-                ready(new Pulse(request, System::nanoTime)::beats);
+                ready(new LivenessCheck(request, System::nanoTime)::beats);
             } else {
                 var unusedRetry = scheduler.schedule(() -> serve(request), RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }

@@ -21,16 +21,20 @@
  * <tr><td>{@code observe}, {@code faults}, {@code config}</td><td>pages and metrics; a clock for tests; settings, flags and
  *     the configuration file</td></tr>
  * <tr><td>{@code audit}</td><td>the audit log, and the lines about slow requests</td></tr>
- * <tr><td>{@code members}</td><td>the members, from their first start to their removal</td></tr>
+ * <tr><td>{@code members}</td><td>the members, from the bootstrap of a cluster to their removal</td></tr>
  * <tr><td>{@code watch}, {@code lease}, {@code lock}, {@code auth}</td><td>as their names say; {@code auth} is about logins
  *     </td></tr>
  * <tr><td>{@code upkeep}</td><td>alarms, automatic compaction, comparison of the members' data, disks, certificates</td></tr>
  * <tr><td>{@code budget}</td><td>the limit on the memory that is held for clients</td></tr>
  * <tr><td>{@code keyspace}</td><td>places and moves the replicas of keyspaces</td></tr>
- * <tr><td>{@code api}</td><td>the gRPC services, which only translate, the ports for clients, and the routes to
- *     keyspaces</td></tr>
+ * <tr><td>{@code api.admission}</td><td>the checks on a request: limits, leader, users</td></tr>
+ * <tr><td>{@code api}</td><td>the gRPC services, which only translate</td></tr>
+ * <tr><td>{@code api.route}, {@code api.port}</td><td>how a request finds its keyspace; the ports for clients</td></tr>
+ * <tr><td>{@code lifecycle}</td><td>runs and closes parts, and shares threads</td></tr>
+ * <tr><td>{@code replica}</td><td>puts one replica of a keyspace together, and lists the order of the checks</td></tr>
+ * <tr><td>{@code machine}</td><td>gives the replicas their disks and threads</td></tr>
  * <tr><td>{@code server} itself</td><td>starts and stops all of this</td></tr>
- * <tr><td>{@code backup.command}, {@code localcluster}, {@code rehearsal}</td><td>programs: {@code kvutl}, {@code cluster},
+ * <tr><td>{@code backup.command}, {@code localcluster}, {@code training}</td><td>programs: {@code kvutl}, {@code cluster},
  *     and the preparation of the first start</td></tr>
  * </table>
  */

@@ -22,6 +22,7 @@ import io.raftkv.client.ctl.apply.ApplyCommand;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
+import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
 import java.io.IOException;
@@ -190,13 +191,13 @@ class ApplyTest {
                 .contains(
                         " --listen-peer-urls=" + second.peerUrl(),
                         " --initial-advertise-peer-urls=" + second.peerUrl());
-        servers.start(second, ServerConfig.Start.EXISTING, List.of(first));
+        servers.start(second, ClusterStart.EXISTING, List.of(first));
         assertThat(growth.join()).isZero();
 
         var replacement = CompletableFuture.supplyAsync(() -> apply(members(second, third)));
         await().until(() -> lines.stream().anyMatch(line -> line.startsWith("wait for n3 to start")));
         assertThat(client.memberList().members()).hasSize(3);
-        servers.start(third, ServerConfig.Start.EXISTING, List.of(first, second));
+        servers.start(third, ClusterStart.EXISTING, List.of(first, second));
         assertThat(replacement.join()).as("%s", lines).isZero();
 
         try (var remaining = TestServers.client(List.of(second, third))) {

@@ -8,7 +8,7 @@ import io.raftkv.client.Credentials;
 import io.raftkv.client.Member;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.TestServers.Place;
-import io.raftkv.server.config.ServerConfig.Start;
+import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.members.PeerClient;
@@ -37,7 +37,7 @@ class AutomaticPlaceTest {
     /** Turns on the tests that run only at night. */
     static final String SLOW = "raftkv.place.all";
 
-    private static final Start REBUILDING = new Start.RebuildingIfLost(Start.AUTO, Duration.ZERO);
+    private static final ClusterStart REBUILDING = new ClusterStart.RebuildingIfLost(ClusterStart.AUTO, Duration.ZERO);
 
     @TempDir
     Path directory;
@@ -81,8 +81,9 @@ class AutomaticPlaceTest {
 
     @Test
     void twoNewServersWaitForTheSilentOneThatHasTheData() throws Exception {
-        long cluster =
-                servers.start(first, Start.AUTO, List.of(first)).identity().clusterId();
+        long cluster = servers.start(first, ClusterStart.AUTO, List.of(first))
+                .identity()
+                .clusterId();
         try (var client = TestServers.client(List.of(first))) {
             client.put("a", "1");
         }
@@ -92,7 +93,7 @@ class AutomaticPlaceTest {
         awaitReason(second, "start [" + first.peerUrl() + "]");
         awaitReason(third, "start [" + first.peerUrl() + "]");
         assertThat(page(second, "/livez")).isEqualTo("200 ok\n");
-        servers.start(first, Start.AUTO, all);
+        servers.start(first, ClusterStart.AUTO, all);
 
         try (var client = TestServers.client(List.of(second, third))) {
             for (var newcomer : newcomers) {
@@ -105,7 +106,8 @@ class AutomaticPlaceTest {
 
     @Test
     void aMemberIsReplacedOnlyIfItsDataStaysAwayAndTheFlagAllowsIt() throws Exception {
-        var founders = all.stream().map(place -> start(place, Start.AUTO, all)).toList();
+        var founders =
+                all.stream().map(place -> start(place, ClusterStart.AUTO, all)).toList();
         long former = founders.getLast().id();
         try (var client = TestServers.client(List.of(first, second))) {
             for (var founder : founders) {
@@ -116,12 +118,12 @@ class AutomaticPlaceTest {
             founders.getLast().stop();
             var volume = Files.move(servers.dataDir(third), directory.resolve("volume"));
 
-            assertThatThrownBy(() -> servers.start(third, Start.AUTO, all))
+            assertThatThrownBy(() -> servers.start(third, ClusterStart.AUTO, all))
                     .isInstanceOf(StartRefusedException.class)
                     .hasMessageContaining("--rebuild-from-peers=" + Long.toHexString(former));
 
             // The volume is mounted late.
-            var patient = start(third, new Start.RebuildingIfLost(Start.AUTO, Duration.ofHours(1)), all);
+            var patient = start(third, new ClusterStart.RebuildingIfLost(ClusterStart.AUTO, Duration.ofHours(1)), all);
             awaitReason(third, "if its volume is not mounted yet");
             for (var name : List.of("raft", "store", "member")) {
                 Files.move(volume.resolve(name), servers.dataDir(third).resolve(name));
@@ -159,7 +161,7 @@ class AutomaticPlaceTest {
     @Test
     @EnabledIfSystemProperty(named = SLOW, matches = "true")
     void aRemovedServerJoinsAgainAndKeepsOnlyItsLatestFormerData() throws Exception {
-        servers.start(first, Start.AUTO, List.of(first));
+        servers.start(first, ClusterStart.AUTO, List.of(first));
         try (var client = TestServers.client(List.of(first))) {
             for (int removals = 0; removals < 2; removals++) {
                 var server = servers.start(second, REBUILDING, List.of(first));
@@ -181,12 +183,12 @@ class AutomaticPlaceTest {
     @EnabledIfSystemProperty(named = SLOW, matches = "true")
     void aMemberIsAlsoReplacedWithTheOtherStatesOfTheCluster() throws IOException {
         servers.form(all);
-        for (var state : List.of(Start.NEW, Start.EXISTING)) {
+        for (var state : List.of(ClusterStart.NEW, ClusterStart.EXISTING)) {
             long former = servers.server(third).identity().memberId();
             servers.stop(third);
             Files.move(servers.dataDir(third), directory.resolve("lost-" + former));
 
-            var server = servers.start(third, new Start.RebuildingIfLost(state, Duration.ZERO), all);
+            var server = servers.start(third, new ClusterStart.RebuildingIfLost(state, Duration.ZERO), all);
 
             assertThat(server.identity().memberId()).isNotEqualTo(former);
             await().until(() -> page(third, "/readyz").startsWith("200"));
@@ -195,11 +197,11 @@ class AutomaticPlaceTest {
 
     @Test
     void newDisksFormAClusterWithOtherIds() throws IOException {
-        var before = servers.start(first, Start.AUTO, List.of(first)).identity();
+        var before = servers.start(first, ClusterStart.AUTO, List.of(first)).identity();
         servers.stop(first);
         Files.move(servers.dataDir(first), directory.resolve("lost"));
 
-        var after = servers.start(first, Start.AUTO, List.of(first)).identity();
+        var after = servers.start(first, ClusterStart.AUTO, List.of(first)).identity();
 
         assertThat(after.clusterId()).isNotEqualTo(before.clusterId());
         assertThat(after.memberId()).isNotEqualTo(before.memberId());
@@ -207,15 +209,15 @@ class AutomaticPlaceTest {
 
     @Test
     void foundersWithDifferentListsFormNoCluster() {
-        start(first, Start.AUTO, List.of(second));
-        start(second, Start.AUTO, all);
+        start(first, ClusterStart.AUTO, List.of(second));
+        start(second, ClusterStart.AUTO, all);
 
         awaitReason(first, "would not form the same cluster");
     }
 
     @Test
     void aFounderThatWaitsIsAliveButNotReady() {
-        start(first, Start.NEW, all);
+        start(first, ClusterStart.NEW, all);
 
         awaitReason(first, "waiting for the other founders");
         assertThat(page(first, "/livez?verbose")).startsWith("200");
@@ -233,7 +235,7 @@ class AutomaticPlaceTest {
             client.auth().enable();
         }
 
-        start(second, Start.AUTO, List.of(first));
+        start(second, ClusterStart.AUTO, List.of(first));
 
         awaitReason(second, "only root can change its members");
     }
@@ -257,14 +259,14 @@ class AutomaticPlaceTest {
 
         assertThatThrownBy(() -> peers.dismiss(first.peerUrl(), lost.clusterId(), lost.memberId()))
                 .hasMessageContaining("only root can change its members");
-        var rebuilt = servers.start(third, new Start.Rebuilding(lost.memberId()), all);
+        var rebuilt = servers.start(third, new ClusterStart.Rebuilding(lost.memberId()), all);
         assertThat(rebuilt.identity().memberId()).isNotEqualTo(lost.memberId());
     }
 
     @Test
     @EnabledIfSystemProperty(named = SLOW, matches = "true")
     void aRequestForAnotherClusterDismissesNoMember() {
-        var member = servers.start(first, Start.AUTO, List.of(first)).identity();
+        var member = servers.start(first, ClusterStart.AUTO, List.of(first)).identity();
         var peers = new PeerClient(new PeerSecurity.Plaintext());
 
         assertThatThrownBy(() -> peers.dismiss(first.peerUrl(), member.clusterId() + 1, member.memberId()))
@@ -273,10 +275,10 @@ class AutomaticPlaceTest {
 
     @Test
     void aServerWithAnotherTokenIsNotAdmitted() {
-        servers.start(first, Start.AUTO, List.of(first));
+        servers.start(first, ClusterStart.AUTO, List.of(first));
         servers.setToken("another");
 
-        start(second, Start.AUTO, List.of(first));
+        start(second, ClusterStart.AUTO, List.of(first));
 
         awaitReason(second, "another --initial-cluster-token");
     }
@@ -286,16 +288,16 @@ class AutomaticPlaceTest {
     void aServerIsAdmittedOnlyAtAUrlForWhichItHasACertificate() throws Exception {
         servers = new TestServers(directory, PeerTlsTest.selfSigned(directory));
         var member = TestServers.secured(first);
-        servers.start(member, Start.AUTO, List.of(member));
+        servers.start(member, ClusterStart.AUTO, List.of(member));
         var byName = new Url(Url.Scheme.HTTPS, "localhost", second.peerUrl().port());
 
-        start(new Place("n2", second.clientUrl(), byName), Start.AUTO, List.of(member));
-        start(TestServers.secured(third), Start.AUTO, List.of(member)).server();
+        start(new Place("n2", second.clientUrl(), byName), ClusterStart.AUTO, List.of(member));
+        start(TestServers.secured(third), ClusterStart.AUTO, List.of(member)).server();
 
         awaitReason(second, "check its address and its certificate");
     }
 
-    private Starting start(Place place, Start start, List<Place> others) {
+    private Starting start(Place place, ClusterStart start, List<Place> others) {
         var result = new CompletableFuture<KvServer>();
         var thread = Thread.ofPlatform().daemon().name(place.name()).start(() -> {
             try {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.members.ClusterIdentity;
-import io.raftkv.server.members.Member;
+import io.raftkv.server.members.ClusterMember;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -72,7 +72,7 @@ class ClusterIdentityTest {
     }
 
     private static List<Long> ids(ClusterIdentity identity) {
-        return identity.members().stream().map(Member::id).toList();
+        return identity.members().stream().map(ClusterMember::id).toList();
     }
 
     private static ClusterIdentity identity(String name, String peerUrl, String cluster, String token) {

@@ -8,6 +8,7 @@ import io.raftkv.client.Alarm;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
+import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
@@ -44,12 +45,12 @@ class CorruptionTest {
             servers.stop(damaged);
             damageValue(servers.dataDir(damaged).resolve("store"));
             servers.set(upkeep(Duration.ZERO, true));
-            assertThatThrownBy(() -> servers.start(damaged, ServerConfig.Start.EXISTING, places))
+            assertThatThrownBy(() -> servers.start(damaged, ClusterStart.EXISTING, places))
                     .isInstanceOf(StartRefusedException.class)
                     .hasMessageContaining("--rebuild-from-peers=" + Long.toHexString(id));
 
             servers.set(upkeep(Duration.ZERO, false));
-            servers.start(damaged, ServerConfig.Start.EXISTING, places);
+            servers.start(damaged, ClusterStart.EXISTING, places);
             await("the alarm")
                     .ignoreExceptionsInstanceOf(KvException.class)
                     .until(() -> client.alarmList().alarms().equals(List.of(new Alarm(id, Alarm.Type.CORRUPT))));
@@ -58,7 +59,7 @@ class CorruptionTest {
 
             servers.stop(damaged);
             servers.set(upkeep(Duration.ZERO, true));
-            var rebuilt = servers.start(damaged, new ServerConfig.Start.Rebuilding(id), places);
+            var rebuilt = servers.start(damaged, new ClusterStart.Rebuilding(id), places);
             TestServers.awaitRole(client, rebuilt.identity().memberId(), Member.Role.VOTER);
             client.alarmDisarm();
             putAgain(client);

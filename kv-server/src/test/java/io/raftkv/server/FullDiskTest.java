@@ -19,7 +19,7 @@ import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusRequest;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ClusterStart;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -108,7 +108,7 @@ class FullDiskTest {
                 .usePlaintext()
                 .build();
         try (var servers = new TestServers(directory)) {
-            var server = servers.start(place, ServerConfig.Start.NEW, List.of(place));
+            var server = servers.start(place, ClusterStart.NEW, List.of(place));
             var client = KVGrpc.newBlockingStub(channel).withWaitForReady();
             List<String> keys = new ArrayList<>();
             Status refusal = fill(client, keys);

@@ -14,7 +14,7 @@ import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Txn;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ClusterStart;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,7 +191,7 @@ class HeldLocksTest {
                     .startsWith("count/0")
                     .endsWith("count/299");
         } finally {
-            servers.start(place, ServerConfig.Start.NEW, places);
+            servers.start(place, ClusterStart.NEW, places);
         }
     }
 

@@ -8,7 +8,7 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.Put;
 import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,8 +33,7 @@ class HistoryAndUndoTest {
     @BeforeAll
     static void start(@TempDir Path directory) {
         place = TestServers.place("n1");
-        servers = new TestServers(
-                directory, new PeerSecurity.Plaintext(), new ServerConfig.Limits(20, MAX_REQUEST_BYTES, 1));
+        servers = new TestServers(directory, new PeerSecurity.Plaintext(), new RequestLimits(20, MAX_REQUEST_BYTES, 1));
         servers.form(List.of(place));
         client = TestServers.client(List.of(place));
     }

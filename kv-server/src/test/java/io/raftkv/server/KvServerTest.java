@@ -7,9 +7,18 @@ import static org.awaitility.Awaitility.await;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.server.config.AuthSettings;
+import io.raftkv.server.config.ClientConnections;
+import io.raftkv.server.config.ClientSecurity;
+import io.raftkv.server.config.ClusterStart;
+import io.raftkv.server.config.InitialCluster;
 import io.raftkv.server.config.InitialMember;
+import io.raftkv.server.config.KeyspaceSettings;
 import io.raftkv.server.config.LogLevel;
+import io.raftkv.server.config.RequestLimits;
+import io.raftkv.server.config.RequestLogs;
 import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ServerTimers;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.process.FreePorts;
@@ -31,8 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KvServerTest {
 
-    private static final ServerConfig.Timers TIMERS =
-            new ServerConfig.Timers(Duration.ofMillis(50), Duration.ofMillis(500));
+    private static final ServerTimers TIMERS = new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500));
 
     @TempDir
     Path directory;
@@ -140,16 +148,21 @@ class KvServerTest {
                 config.client(),
                 config.peer(),
                 config.peerSecurity(),
-                new ServerConfig.InitialCluster(
-                        List.of(new InitialMember("n2", config.peer().listen().getFirst())),
-                        "token",
-                        ServerConfig.Start.NEW),
+                new ClientSecurity.Plaintext(),
+                ClientConnections.DEFAULTS,
+                new InitialCluster(
+                        List.of(new InitialMember("n2", config.peer().listen().getFirst())), "token", ClusterStart.NEW),
                 config.timers(),
                 config.limits(),
                 config.logKeeping(),
                 config.metricsUrls(),
                 config.logLevel(),
-                config.faultInjection());
+                config.faultInjection(),
+                ServerConfig.Upkeep.DEFAULTS,
+                AuthSettings.DEFAULTS,
+                null,
+                RequestLogs.DEFAULTS,
+                KeyspaceSettings.DEFAULTS);
         assertThatThrownBy(() -> KvServer.start(other))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("belongs to member");
@@ -209,13 +222,20 @@ class KvServerTest {
                 new ServerConfig.Urls(client, client),
                 new ServerConfig.Urls(peer, peer),
                 new PeerSecurity.Plaintext(),
-                new ServerConfig.InitialCluster(members, "token", ServerConfig.Start.NEW),
+                new ClientSecurity.Plaintext(),
+                ClientConnections.DEFAULTS,
+                new InitialCluster(members, "token", ClusterStart.NEW),
                 TIMERS,
-                ServerConfig.Limits.DEFAULTS,
+                RequestLimits.DEFAULTS,
                 ServerConfig.LogKeeping.DEFAULTS,
                 List.of(),
                 LogLevel.INFO,
-                ServerConfig.FaultInjection.DISABLED);
+                ServerConfig.FaultInjection.DISABLED,
+                ServerConfig.Upkeep.DEFAULTS,
+                AuthSettings.DEFAULTS,
+                null,
+                RequestLogs.DEFAULTS,
+                KeyspaceSettings.DEFAULTS);
     }
 
     private static KvClient client(ServerConfig config) {

@@ -12,9 +12,9 @@ import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.TestServers.Place;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.StartRefusedException;
-import io.raftkv.server.members.Enrolment;
+import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.proto.NewcomerRequest;
 import io.raftkv.server.proto.PeerDiscoveryGrpc;
@@ -66,11 +66,11 @@ class LostDataTest {
         servers.stop(wiped);
 
         delete(servers.dataDir(wiped));
-        assertThatThrownBy(() -> servers.start(wiped, ServerConfig.Start.NEW, founders))
+        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.NEW, founders))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("is empty")
                 .hasMessageContaining(rebuilding);
-        assertThatThrownBy(() -> servers.start(wiped, ServerConfig.Start.EXISTING, founders))
+        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.EXISTING, founders))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("has already been running")
                 .hasMessageContaining(rebuilding);
@@ -84,11 +84,11 @@ class LostDataTest {
         delete(servers.dataDir(wiped));
 
         // The two servers with data are a majority, but one of them may not know everything that the third one did.
-        var starting = servers.startLater(wiped, ServerConfig.Start.NEW, founders);
-        servers.start(first, ServerConfig.Start.NEW, founders);
+        var starting = servers.startLater(wiped, ClusterStart.NEW, founders);
+        servers.start(first, ClusterStart.NEW, founders);
         assertThatThrownBy(() -> starting.get(2, TimeUnit.SECONDS))
                 .isInstanceOfAny(TimeoutException.class, ExecutionException.class);
-        servers.start(founders.get(1), ServerConfig.Start.NEW, founders);
+        servers.start(founders.get(1), ClusterStart.NEW, founders);
 
         assertThatThrownBy(() -> starting.get(2, TimeUnit.MINUTES))
                 .cause()
@@ -110,13 +110,13 @@ class LostDataTest {
             Files.delete(servers.dataDir(other).resolve("raft/participants"));
         }
 
-        var waiting = servers.startLater(wiped, ServerConfig.Start.NEW, founders);
+        var waiting = servers.startLater(wiped, ClusterStart.NEW, founders);
         await().until(() -> Files.exists(servers.dataDir(wiped).resolve("raft/identity")));
-        servers.start(first, ServerConfig.Start.NEW, founders);
+        servers.start(first, ClusterStart.NEW, founders);
         assertThatThrownBy(() -> waiting.get(2, TimeUnit.MINUTES)).hasMessageContaining("has already been running");
-        servers.start(founders.get(1), ServerConfig.Start.NEW, founders);
+        servers.start(founders.get(1), ClusterStart.NEW, founders);
 
-        assertThatThrownBy(() -> servers.start(wiped, ServerConfig.Start.NEW, founders))
+        assertThatThrownBy(() -> servers.start(wiped, ClusterStart.NEW, founders))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("has already been running");
     }
@@ -135,7 +135,7 @@ class LostDataTest {
         var raft = servers.dataDir(first).resolve("raft");
         Files.delete(raft.resolve("participants"));
 
-        servers.start(first, ServerConfig.Start.NEW, founders);
+        servers.start(first, ClusterStart.NEW, founders);
         servers.stop(first);
 
         var owner = new Identity(own.clusterId(), own.memberId());
@@ -154,9 +154,9 @@ class LostDataTest {
         var identity = servers.server(wiped).identity();
         founders.forEach(servers::stop);
         delete(servers.dataDir(wiped));
-        var config = servers.config(wiped, ServerConfig.Start.NEW, founders);
-        var survey = new Enrolment(config, new PeerClient(new PeerSecurity.Plaintext())).askFounders(identity);
-        without(wiped).forEach(place -> servers.start(place, ServerConfig.Start.NEW, founders));
+        var config = servers.config(wiped, ClusterStart.NEW, founders);
+        var survey = new Bootstrap(config, new PeerClient(new PeerSecurity.Plaintext())).askFounders(identity);
+        without(wiped).forEach(place -> servers.start(place, ClusterStart.NEW, founders));
 
         var takesPart = CompletableFuture.<Void>completedFuture(null);
         assertThatThrownBy(() -> Objects.requireNonNull(survey).await(takesPart))
@@ -170,7 +170,7 @@ class LostDataTest {
         servers.stop(first);
         delete(servers.dataDir(first).resolve("raft"));
 
-        assertThatThrownBy(() -> servers.start(first, ServerConfig.Start.NEW, List.of(first)))
+        assertThatThrownBy(() -> servers.start(first, ClusterStart.NEW, List.of(first)))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("its directory raft is missing");
     }
@@ -184,7 +184,7 @@ class LostDataTest {
             client.put("a", "1");
             servers.stop(damaged);
 
-            var rebuild = new ServerConfig.Start.Rebuilding(formerId);
+            var rebuild = new ClusterStart.Rebuilding(formerId);
             var rebuilt = servers.start(damaged, rebuild, founders);
 
             long id = rebuilt.identity().memberId();
@@ -211,7 +211,7 @@ class LostDataTest {
     void whoRunsIsNotRebuilt() {
         servers.form(founders);
         long id = servers.server(first).identity().memberId();
-        assertThatThrownBy(() -> servers.start(first, new ServerConfig.Start.Rebuilding(id), founders))
+        assertThatThrownBy(() -> servers.start(first, new ClusterStart.Rebuilding(id), founders))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("another server is running at " + first.peerUrl());
 
@@ -242,7 +242,7 @@ class LostDataTest {
         servers.stop(lost);
         delete(servers.dataDir(lost));
 
-        assertThatThrownBy(() -> servers.start(lost, new ServerConfig.Start.Rebuilding(other), founders))
+        assertThatThrownBy(() -> servers.start(lost, new ClusterStart.Rebuilding(other), founders))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("use the id of this server's member");
         assertThat(names(servers.dataDir(lost))).noneMatch(name -> name.startsWith("damaged-"));
@@ -255,7 +255,7 @@ class LostDataTest {
         long id = servers.server(lost).identity().memberId();
         servers.stop(lost);
         var moved = TestServers.place("elsewhere");
-        var rebuild = new ServerConfig.Start.Rebuilding(id);
+        var rebuild = new ClusterStart.Rebuilding(id);
 
         assertThatThrownBy(() -> servers.start(moved, rebuild, without(lost)))
                 .isInstanceOf(StartRefusedException.class)

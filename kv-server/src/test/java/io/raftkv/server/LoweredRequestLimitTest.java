@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.client.Member;
 import io.raftkv.client.Put;
+import io.raftkv.server.config.AuthSettings;
+import io.raftkv.server.config.ClientConnections;
+import io.raftkv.server.config.ClientSecurity;
+import io.raftkv.server.config.ClusterStart;
+import io.raftkv.server.config.KeyspaceSettings;
+import io.raftkv.server.config.RequestLimits;
+import io.raftkv.server.config.RequestLogs;
 import io.raftkv.server.config.ServerConfig;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,15 +31,15 @@ class LoweredRequestLimitTest {
         var value = "v".repeat(6 << 20);
         try (var servers = new TestServers(directory);
                 var client = TestServers.client(List.of(first))) {
-            var defaults = servers.config(first, ServerConfig.Start.NEW, List.of(first));
+            var defaults = servers.config(first, ClusterStart.NEW, List.of(first));
             try (var generous = KvServer.start(withMaxRequestBytes(defaults, 8 << 20))) {
                 client.put("large", value);
                 assertThat(generous.failure().toCompletableFuture()).isNotDone();
             }
 
-            servers.start(first, ServerConfig.Start.NEW, List.of(first));
+            servers.start(first, ClusterStart.NEW, List.of(first));
             var added = client.memberAdd(List.of(second.peerUrl().toString()), Member.Role.VOTER);
-            servers.start(second, ServerConfig.Start.EXISTING, List.of(first));
+            servers.start(second, ClusterStart.EXISTING, List.of(first));
             TestServers.awaitRole(client, added.member().id(), Member.Role.VOTER);
 
             try (var there = TestServers.client(List.of(second))) {
@@ -50,15 +57,22 @@ class LoweredRequestLimitTest {
                 config.client(),
                 config.peer(),
                 config.peerSecurity(),
+                new ClientSecurity.Plaintext(),
+                ClientConnections.DEFAULTS,
                 config.cluster(),
                 config.timers(),
-                new ServerConfig.Limits(
+                new RequestLimits(
                         config.limits().maxTxnOps(),
                         maxRequestBytes,
                         config.limits().maxLearners()),
                 config.logKeeping(),
                 config.metricsUrls(),
                 config.logLevel(),
-                config.faultInjection());
+                config.faultInjection(),
+                ServerConfig.Upkeep.DEFAULTS,
+                AuthSettings.DEFAULTS,
+                null,
+                RequestLogs.DEFAULTS,
+                KeyspaceSettings.DEFAULTS);
     }
 }

@@ -12,9 +12,10 @@ import io.raftkv.client.RequestRefusedException;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.TestServers.Place;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ClusterStart;
+import io.raftkv.server.config.RequestLimits;
 import io.raftkv.server.config.StartRefusedException;
-import io.raftkv.server.members.Enrolment;
+import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.MemberRemovedException;
 import io.raftkv.server.members.PeerClient;
 import java.io.IOException;
@@ -66,7 +67,7 @@ class MembershipTest {
                     .containsExactly(second.peerUrl().toString());
             assertThat(added.members()).hasSize(2);
 
-            var joined = servers.start(second, ServerConfig.Start.EXISTING, List.of(first));
+            var joined = servers.start(second, ClusterStart.EXISTING, List.of(first));
             assertThat(joined.identity().memberId()).isEqualTo(added.member().id());
             TestServers.awaitRole(client, added.member().id(), Member.Role.VOTER);
             assertThat(nameOf(client, added.member().id())).isEqualTo("n2");
@@ -78,7 +79,7 @@ class MembershipTest {
             }
 
             servers.stop(second);
-            servers.start(second, ServerConfig.Start.EXISTING, List.of());
+            servers.start(second, ClusterStart.EXISTING, List.of());
             client.put("after", "the restart, without asking other members");
         }
     }
@@ -88,18 +89,18 @@ class MembershipTest {
         servers.form(List.of(first));
         var stranger = TestServers.place("n2");
 
-        assertThatThrownBy(() -> servers.start(stranger, ServerConfig.Start.EXISTING, List.of(first)))
+        assertThatThrownBy(() -> servers.start(stranger, ClusterStart.EXISTING, List.of(first)))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("has the peer URL " + stranger.peerUrl())
                 .hasMessageContaining("kvctl member add --peer-urls=" + stranger.peerUrl())
                 .hasMessageContaining("n1=" + first.peerUrl())
                 .message()
                 .hasLineCount(1);
-        assertThatThrownBy(() -> servers.start(stranger, ServerConfig.Start.EXISTING, List.of()))
+        assertThatThrownBy(() -> servers.start(stranger, ClusterStart.EXISTING, List.of()))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageStartingWith("--initial-cluster contains only this server");
         servers.stop(first);
-        assertThatThrownBy(() -> servers.start(stranger, ServerConfig.Start.EXISTING, List.of(first)))
+        assertThatThrownBy(() -> servers.start(stranger, ClusterStart.EXISTING, List.of(first)))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageStartingWith(
                         "no member of --initial-cluster could tell this server its id: " + first.peerUrl() + ": ")
@@ -123,7 +124,7 @@ class MembershipTest {
                 elsewhere.put("still", "works");
             }
             servers.stop(leader);
-            assertThatThrownBy(() -> servers.start(leader, ServerConfig.Start.NEW, founders))
+            assertThatThrownBy(() -> servers.start(leader, ClusterStart.NEW, founders))
                     .isInstanceOf(MemberRemovedException.class)
                     .hasMessageContaining("was removed from the cluster");
         }
@@ -139,7 +140,7 @@ class MembershipTest {
             client.memberRemove(id);
             client.put("a", "1");
 
-            assertThatThrownBy(() -> servers.start(absent, ServerConfig.Start.NEW, founders))
+            assertThatThrownBy(() -> servers.start(absent, ClusterStart.NEW, founders))
                     .isInstanceOf(MemberRemovedException.class);
         }
     }
@@ -166,7 +167,7 @@ class MembershipTest {
         try (var client = TestServers.client(List.of(first))) {
             client.memberAdd(List.of(added.peerUrl().toString()), Member.Role.VOTER);
         }
-        assertThatThrownBy(() -> servers.start(added, ServerConfig.Start.NEW, List.of(first)))
+        assertThatThrownBy(() -> servers.start(added, ClusterStart.NEW, List.of(first)))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining(first.peerUrl() + " is already running and belongs to cluster "
                         + servers.server(first).identity().hexClusterId())
@@ -178,12 +179,12 @@ class MembershipTest {
     @Test
     void aMajorityOfTheFoundersIsEnoughToBegin() {
         var third = founders.getLast();
-        var waiting = servers.startLater(first, ServerConfig.Start.NEW, founders);
-        servers.start(founders.get(1), ServerConfig.Start.NEW, founders);
+        var waiting = servers.startLater(first, ClusterStart.NEW, founders);
+        servers.start(founders.get(1), ClusterStart.NEW, founders);
         try (var one = waiting.join();
                 var client = TestServers.client(without(third))) {
             client.put("a", "1");
-            servers.start(third, ServerConfig.Start.NEW, founders);
+            servers.start(third, ClusterStart.NEW, founders);
             try (var there = TestServers.client(List.of(third))) {
                 assertThat(there.get("a").count()).isEqualTo(1);
             }
@@ -199,17 +200,17 @@ class MembershipTest {
             long id = client.memberAdd(List.of(second.peerUrl().toString()), Member.Role.VOTER)
                     .member()
                     .id();
-            var config = servers.config(second, ServerConfig.Start.EXISTING, List.of(first));
+            var config = servers.config(second, ClusterStart.EXISTING, List.of(first));
             var claim = Files.createDirectories(config.dataDir()).resolve("claim");
             Files.writeString(claim, "c1a1\n");
-            new Enrolment(config, new PeerClient(config.peerSecurity())).identify();
+            new Bootstrap(config, new PeerClient(config.peerSecurity())).identify();
             Files.delete(config.dataDir().resolve("member"));
             Files.writeString(claim, "c1a2\n");
-            assertThatThrownBy(() -> servers.start(second, ServerConfig.Start.EXISTING, List.of(first)))
+            assertThatThrownBy(() -> servers.start(second, ClusterStart.EXISTING, List.of(first)))
                     .hasMessageContaining("has already been running");
 
             Files.writeString(claim, "c1a1\n");
-            var joined = servers.start(second, ServerConfig.Start.EXISTING, List.of(first));
+            var joined = servers.start(second, ClusterStart.EXISTING, List.of(first));
             assertThat(joined.identity().memberId()).isEqualTo(id);
         }
     }
@@ -227,7 +228,7 @@ class MembershipTest {
             assertThatThrownBy(() -> client.memberPromote(id))
                     .hasMessage("etcdserver: can only promote a learner member which is in sync with leader");
 
-            servers.start(second, ServerConfig.Start.EXISTING, List.of(first));
+            servers.start(second, ClusterStart.EXISTING, List.of(first));
             await().ignoreExceptionsInstanceOf(RequestRefusedException.class)
                     .untilAsserted(() -> client.memberPromote(id));
 
@@ -274,7 +275,7 @@ class MembershipTest {
 
     @Test
     void withoutTheStrictCheckAChangeWaitsUntilEnoughVotersRun() {
-        var unchecked = new ServerConfig.Limits(128, 1 << 20, 1, MembershipChange.Safety.FORCED);
+        var unchecked = new RequestLimits(128, 1 << 20, 1, MembershipChange.Safety.FORCED);
         servers = new TestServers(directory, new PeerSecurity.Plaintext(), unchecked);
         servers.form(founders);
         var down = founders.getLast();
@@ -284,7 +285,7 @@ class MembershipTest {
             TestServers.awaitLeader(client, without(down));
             assertThatThrownBy(() -> client.memberRemove(id)).isNotInstanceOf(RequestRefusedException.class);
         }
-        servers.start(down, ServerConfig.Start.NEW, founders);
+        servers.start(down, ClusterStart.NEW, founders);
         try (var client = TestServers.client(without(first))) {
             // The change is lost if the leader changes before enough voters run.
             await().ignoreExceptionsInstanceOf(KvException.class)
@@ -322,7 +323,7 @@ class MembershipTest {
             client.memberUpdate(id, List.of(moved.peerUrl().toString()));
             client.put("a", "1");
 
-            servers.start(moved, ServerConfig.Start.NEW, List.of());
+            servers.start(moved, ClusterStart.NEW, List.of());
 
             try (var there = TestServers.client(List.of(moved))) {
                 assertThat(there.get("a").count()).isEqualTo(1);
@@ -341,7 +342,7 @@ class MembershipTest {
         long id = servers.server(before).identity().memberId();
         servers.stop(before);
 
-        servers.start(moved, ServerConfig.Start.NEW, without(before));
+        servers.start(moved, ClusterStart.NEW, without(before));
         try (var there = TestServers.client(List.of(moved))) {
             there.put("a", "1");
             await().ignoreExceptionsInstanceOf(KvException.class)
@@ -364,7 +365,7 @@ class MembershipTest {
         servers.stop(founders.getFirst());
 
         try (var log = new LoggedLines(KvServer.class, Level.INFO)) {
-            servers.start(founders.getFirst(), ServerConfig.Start.NEW, founders);
+            servers.start(founders.getFirst(), ClusterStart.NEW, founders);
 
             assertThat(log.lines())
                     .filteredOn(line -> line.startsWith("server started") && line.contains(directory.toString()))
@@ -390,7 +391,7 @@ class MembershipTest {
                     TestServers.place(founder.name()).peerUrl()));
         }
 
-        moved.forEach(place -> servers.start(place, ServerConfig.Start.NEW, moved));
+        moved.forEach(place -> servers.start(place, ClusterStart.NEW, moved));
         try (var client = TestServers.client(moved)) {
             assertThat(client.get("a").count()).isEqualTo(1);
             var urls = moved.stream().map(place -> place.peerUrl().toString()).toList();

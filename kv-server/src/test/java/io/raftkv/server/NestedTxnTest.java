@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.client.Put;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Txn;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ClusterStart;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +24,7 @@ class NestedTxnTest {
         var place = TestServers.place("n1");
         try (var servers = new TestServers(directory);
                 var client = TestServers.client(List.of(place))) {
-            servers.start(place, ServerConfig.Start.NEW, List.of(place));
+            servers.start(place, ClusterStart.NEW, List.of(place));
 
             assertThat(client.txn(nested(127)).succeeded()).isTrue();
             for (int tooMany : List.of(128, 129, 300)) {

@@ -12,6 +12,11 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.raftkv.server.api.KvService;
+import io.raftkv.server.api.LeaseService;
+import io.raftkv.server.api.WatchService;
+import java.security.SecureRandom;
+import java.util.concurrent.Executors;
 
 /** Which module may depend on which, and which packages of the server may use gRPC. */
 @AnalyzeClasses(
@@ -46,13 +51,17 @@ class PackageDependenciesTest {
                     .and(resideOutsideOfPackage("io.raftkv.raft.tls")))
             .allowEmptyShould(true);
 
-    /** {@code server} itself connects all parts. Nothing below it may depend on the gRPC services. */
+    /** {@code replica}, {@code machine} and {@code server} itself connect the parts. Nothing below them may depend on the gRPC services. */
     @ArchTest
     static final ArchRule nothingBelowTheServerDependsOnItsApi = noClasses()
             .that()
             .resideInAPackage("io.raftkv.server..")
             .and()
-            .resideOutsideOfPackages("io.raftkv.server", "io.raftkv.server.api..")
+            .resideOutsideOfPackages(
+                    "io.raftkv.server",
+                    "io.raftkv.server.machine",
+                    "io.raftkv.server.replica",
+                    "io.raftkv.server.api..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.raftkv.server.api..")
@@ -64,7 +73,7 @@ class PackageDependenciesTest {
             .that()
             .resideInAPackage("io.raftkv.server..")
             .and()
-            .resideOutsideOfPackages("io.raftkv.server", "io.raftkv.server.localcluster", "io.raftkv.server.rehearsal")
+            .resideOutsideOfPackages("io.raftkv.server", "io.raftkv.server.localcluster", "io.raftkv.server.training")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.raftkv.server");
@@ -84,7 +93,29 @@ class PackageDependenciesTest {
                     resideInAPackage("io.raftkv..").and(resideOutsideOfPackage("io.raftkv.server.bbolt..")))
             .allowEmptyShould(true);
 
-    /** The code that executes requests must run in the simulator, which has no gRPC. */
+    /** The simulation opens the same replica, so it gets its threads, its time and its random numbers from its resources. */
+    @ArchTest
+    static final ArchRule aReplicaUsesOnlyItsResources = noClasses()
+            .that()
+            .resideInAPackage("io.raftkv.server.replica")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Thread.class, System.class, SecureRandom.class, Executors.class)
+            .orShould()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.raftkv.server.machine", "io.raftkv.server.api.port", "io.raftkv.server.store.rocksdb");
+
+    /** Otherwise there would again be several lists of services and checks. */
+    @ArchTest
+    static final ArchRule onlyAReplicaOpensServices = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.raftkv.server.replica", "io.raftkv.server.api")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(KvService.class, WatchService.class, LeaseService.class);
+
+    /** The code that executes requests is independent of how they arrive. */
     @ArchTest
     static final ArchRule onlyTheEdgesKnowGrpc = noClasses()
             .that()
@@ -93,6 +124,8 @@ class PackageDependenciesTest {
             .resideOutsideOfPackages(
                     "io.raftkv.server",
                     "io.raftkv.server.api..",
+                    "io.raftkv.server.machine",
+                    "io.raftkv.server.replica",
                     "io.raftkv.server.members..",
                     "io.raftkv.server.observe..",
                     "io.raftkv.server.proto..")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.client.Member;
 import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class PeerTlsTest {
                 long id = client.memberAdd(List.of(second.peerUrl().toString()), Member.Role.VOTER)
                         .member()
                         .id();
-                servers.start(second, ServerConfig.Start.EXISTING, List.of(first));
+                servers.start(second, ClusterStart.EXISTING, List.of(first));
                 TestServers.awaitRole(client, id, Member.Role.VOTER);
                 client.put("a", "1");
             }
@@ -49,7 +49,7 @@ class PeerTlsTest {
                         "n1",
                         first.clientUrl(),
                         new Url("127.0.0.1", first.peerUrl().port()));
-                assertThatThrownBy(() -> plain.start(third, ServerConfig.Start.EXISTING, List.of(withoutTls)))
+                assertThatThrownBy(() -> plain.start(third, ClusterStart.EXISTING, List.of(withoutTls)))
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageStartingWith("no member of --initial-cluster could tell this server its id");
             }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.client.KvClient;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.members.MemberRemovedException;
 import io.raftkv.server.process.DataArchive;
@@ -46,7 +46,7 @@ class RecordedDataTest {
 
             assertThat(withoutHash(found.lines())).containsExactlyElementsOf(withoutHash(recorded.lines()));
             assertThat(found.appliedIndex()).isGreaterThan(recorded.appliedIndex());
-            assertThatThrownBy(() -> servers.start(removed, ServerConfig.Start.NEW, members))
+            assertThatThrownBy(() -> servers.start(removed, ClusterStart.NEW, members))
                     .isInstanceOf(MemberRemovedException.class);
         }
     }

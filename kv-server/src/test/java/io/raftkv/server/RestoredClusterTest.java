@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.client.Member;
 import io.raftkv.server.TestServers.Place;
 import io.raftkv.server.backup.TestSnapshots;
-import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.process.StoredContents;
@@ -56,7 +56,7 @@ class RestoredClusterTest {
             members.forEach(member -> restore(snapshot, member, after));
             var starts = members.stream()
                     .map(member ->
-                            after.startLater(member, new ServerConfig.Start.Rebuilding(formerIds.get(member)), members))
+                            after.startLater(member, new ClusterStart.Rebuilding(formerIds.get(member)), members))
                     .toList();
             for (var start : starts) {
                 assertThat(formerIds).containsValue(start.join().identity().memberId());
@@ -88,7 +88,7 @@ class RestoredClusterTest {
             var other = TestSnapshots.save(TestSnapshots.store(101), directory.resolve("other"));
             refuseToStartAgain(lost, other, "restore all members from the same backup", servers);
 
-            var rebuilt = servers.start(lost, new ServerConfig.Start.Rebuilding(formerId), members);
+            var rebuilt = servers.start(lost, new ClusterStart.Rebuilding(formerId), members);
             assertThat(rebuilt.identity().memberId()).isNotEqualTo(formerId);
             TestServers.awaitRole(client, rebuilt.identity().memberId(), Member.Role.VOTER);
         }
@@ -99,7 +99,7 @@ class RestoredClusterTest {
             throws IOException {
         DirectoryTree.delete(servers.dataDir(member));
         restore(snapshot, member, servers);
-        assertThatThrownBy(() -> servers.start(member, ServerConfig.Start.NEW, members))
+        assertThatThrownBy(() -> servers.start(member, ClusterStart.NEW, members))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining(reason);
     }

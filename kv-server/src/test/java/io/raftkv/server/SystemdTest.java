@@ -103,7 +103,7 @@ class SystemdTest {
     @Test
     void serverWorksUntilARequestHasNoOutcomeForMinutes() {
         var now = new AtomicLong();
-        var pulse = new Pulse(() -> now.get() == 0 ? REFUSED : new CompletableFuture<>(), now::get);
+        var pulse = new LivenessCheck(() -> now.get() == 0 ? REFUSED : new CompletableFuture<>(), now::get);
 
         assertThat(pulse.beats()).isTrue();
         now.addAndGet(TimeUnit.HOURS.toNanos(1));

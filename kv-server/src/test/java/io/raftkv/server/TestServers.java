@@ -8,11 +8,18 @@ import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
 import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
 import io.raftkv.server.config.ClientSecurity;
+import io.raftkv.server.config.ClusterStart;
+import io.raftkv.server.config.InitialCluster;
 import io.raftkv.server.config.InitialMember;
+import io.raftkv.server.config.KeyspaceSettings;
 import io.raftkv.server.config.LogLevel;
+import io.raftkv.server.config.RequestLimits;
+import io.raftkv.server.config.RequestLogs;
 import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.ServerTimers;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.process.FreePorts;
@@ -29,8 +36,7 @@ import java.util.concurrent.CompletionException;
 /** Servers in this JVM that are, or become, members of one cluster. For use by one thread. */
 final class TestServers implements AutoCloseable {
 
-    private static final ServerConfig.Timers TIMERS =
-            new ServerConfig.Timers(Duration.ofMillis(50), Duration.ofMillis(500));
+    private static final ServerTimers TIMERS = new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500));
 
     /** The addresses of a server. */
     record Place(String name, Url clientUrl, Url peerUrl) {
@@ -45,7 +51,7 @@ final class TestServers implements AutoCloseable {
 
     private final Path directory;
     private final PeerSecurity security;
-    private final ServerConfig.Limits limits;
+    private final RequestLimits limits;
     private ServerConfig.Upkeep upkeep = ServerConfig.Upkeep.DEFAULTS;
     private String token = "tests";
     private final Map<String, KvServer> running = new LinkedHashMap<>();
@@ -55,10 +61,10 @@ final class TestServers implements AutoCloseable {
     }
 
     TestServers(Path directory, PeerSecurity security) {
-        this(directory, security, ServerConfig.Limits.DEFAULTS);
+        this(directory, security, RequestLimits.DEFAULTS);
     }
 
-    TestServers(Path directory, PeerSecurity security, ServerConfig.Limits limits) {
+    TestServers(Path directory, PeerSecurity security, RequestLimits limits) {
         this.directory = directory;
         this.security = security;
         this.limits = limits;
@@ -96,7 +102,7 @@ final class TestServers implements AutoCloseable {
     }
 
     /** The configuration of a server; {@code others} is in the order of {@code --initial-cluster}. */
-    ServerConfig config(Place place, ServerConfig.Start start, List<Place> others) {
+    ServerConfig config(Place place, ClusterStart start, List<Place> others) {
         var members = new ArrayList<InitialMember>();
         members.add(place.entry());
         others.stream().filter(other -> !other.equals(place)).map(Place::entry).forEach(members::add);
@@ -108,7 +114,7 @@ final class TestServers implements AutoCloseable {
                 security,
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
-                new ServerConfig.InitialCluster(members, token, start),
+                new InitialCluster(members, token, start),
                 TIMERS,
                 limits,
                 ServerConfig.LogKeeping.DEFAULTS,
@@ -116,8 +122,10 @@ final class TestServers implements AutoCloseable {
                 LogLevel.INFO,
                 ServerConfig.FaultInjection.DISABLED,
                 upkeep,
-                ServerConfig.Auth.DEFAULTS,
-                null);
+                AuthSettings.DEFAULTS,
+                null,
+                RequestLogs.DEFAULTS,
+                KeyspaceSettings.DEFAULTS);
     }
 
     /** Forms a cluster, and waits until all members know the leader and all names are known. */
@@ -133,7 +141,7 @@ final class TestServers implements AutoCloseable {
     /** Starts all servers at the same time, because at their first start founders wait for each other. */
     private Map<Place, KvServer> startTogether(List<Place> places) {
         var starts = new LinkedHashMap<Place, CompletableFuture<KvServer>>();
-        places.forEach(place -> starts.put(place, startLater(place, ServerConfig.Start.NEW, places)));
+        places.forEach(place -> starts.put(place, startLater(place, ClusterStart.NEW, places)));
         var servers = new LinkedHashMap<Place, KvServer>();
         try {
             starts.forEach((place, start) -> servers.put(place, start.join()));
@@ -144,13 +152,13 @@ final class TestServers implements AutoCloseable {
     }
 
     /** Starts a server that may have to wait for others. The caller must stop it. */
-    CompletableFuture<KvServer> startLater(Place place, ServerConfig.Start start, List<Place> others) {
+    CompletableFuture<KvServer> startLater(Place place, ClusterStart start, List<Place> others) {
         return CompletableFuture.supplyAsync(
                 () -> KvServer.start(config(place, start, others)),
                 task -> Thread.ofPlatform().daemon().name(place.name()).start(task));
     }
 
-    KvServer start(Place place, ServerConfig.Start start, List<Place> others) {
+    KvServer start(Place place, ClusterStart start, List<Place> others) {
         var server = KvServer.start(config(place, start, others));
         running.put(place.name(), server);
         return server;

@@ -19,6 +19,7 @@ import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.workload.Attempt;
+import io.raftkv.jepsen.workload.GrpcStore;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workload;
 import io.raftkv.jepsen.workload.Workloads;
@@ -351,8 +352,10 @@ final class ProcessRun implements World {
 
     private ClientThread client(int number, List<ServerLocation> asked) {
         List<Store> stores = asked.stream()
-                .<Store>map(
-                        place -> new GrpcStore(channel(number, place), ClientThread.TIMEOUT_NANOS, servers.program()))
+                .<Store>map(place -> GrpcStore.over(
+                        channel(number, place),
+                        Duration.ofNanos(ClientThread.TIMEOUT_NANOS),
+                        servers.program() instanceof Program.RaftKv))
                 .toList();
         return new ClientThread(
                 number,

@@ -18,8 +18,8 @@ import io.raftkv.server.state.MvccStore;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A replica of a key-value store on a {@link io.raftkv.raft.host.RaftHost}, from its start to its end. It has keys and
- * transactions, but none of the services that need timers.
+ * A bare key-value store on a {@link io.raftkv.raft.host.RaftHost}, for programs that place their groups themselves. It has
+ * keys and transactions, but no services. Simulated servers open a whole {@link io.raftkv.server.replica.Replica} instead.
  */
 @Internal
 public final class HostedStore implements Store {
@@ -45,10 +45,6 @@ public final class HostedStore implements Store {
     /** What it has applied. */
     public MvccStore data() {
         return data;
-    }
-
-    ReplicatedStore replicated() {
-        return replicated;
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 record InterleavedStore(OrderedStore store, Runnable beforeStep) implements OrderedStore {
 
     @Override
-    public Transaction begin() {
-        Transaction transaction = store.begin();
-        return new Transaction() {
+    public StoreTransaction begin() {
+        StoreTransaction transaction = store.begin();
+        return new StoreTransaction() {
             @Override
             public void commit() {
                 beforeStep.run();

@@ -1,6 +1,5 @@
 package io.raftkv.jepsen.sim;
 
-import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.host.HostConfig;
 import io.raftkv.raft.host.RaftHost;
 import io.raftkv.raft.node.Environment;
@@ -17,9 +16,11 @@ import io.raftkv.server.keyspace.ControlSettings;
 import io.raftkv.server.keyspace.FirstKeyspace;
 import io.raftkv.server.keyspace.Launch;
 import io.raftkv.server.keyspace.LocalReplicas;
+import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.lifecycle.Lifecycle;
+import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
 import io.raftkv.server.state.MvccStore;
-import io.raftkv.server.state.StoreLimits;
 import io.raftkv.server.store.memory.MemoryStore;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,9 @@ final class KeyspaceMachine implements LocalReplicas {
 
     private static final String DIRECTORY = "keyspaces";
 
+    /** A replica with all its parts, which {@code lifecycle} stops. */
+    record Running(RaftNode<KvResult> node, MvccStore data, ReplicatedStore requests, Lifecycle lifecycle) {}
+
     private final long id;
     private final KeyspaceServers servers;
     private final SimulatedCluster<?> cluster;
@@ -46,7 +50,7 @@ final class KeyspaceMachine implements LocalReplicas {
     private final Map<Replica, MemoryStore> stores = new LinkedHashMap<>();
 
     // These belong to the latest process.
-    private final Map<Replica, HostedStore> running = new LinkedHashMap<>();
+    private final Map<Replica, Running> running = new LinkedHashMap<>();
     private @Nullable RaftHost host;
 
     KeyspaceMachine(long id, KeyspaceServers servers, RandomGenerator random) {
@@ -89,7 +93,7 @@ final class KeyspaceMachine implements LocalReplicas {
     }
 
     /** The replica of a group that runs here, if there is one. */
-    Optional<HostedStore> replicaOf(long group) {
+    Optional<Running> replicaOf(long group) {
         return running.entrySet().stream()
                 .filter(each -> each.getKey().group() == group && cluster.isRunning(id))
                 .map(Map.Entry::getValue)
@@ -139,40 +143,32 @@ final class KeyspaceMachine implements LocalReplicas {
         attempt(replica, () -> {
             MemoryStore memory = Objects.requireNonNull(stores.get(replica));
             memory.crash();
-            var data = new MvccStore(memory, StoreLimits.DEFAULTS);
-            var node = servers.keyspace(replica.group())
-                    .start(
-                            id,
-                            configOf(launch),
-                            launch.environment(host().environmentOf(replica)),
-                            new KvStateMachine(data, random));
+            SimulatedMachine machine = servers.machineOf(id);
+            SimulatedKeyspace keyspace = servers.keyspace(replica.group());
+            var settings = machine.first().settings().forHosted(launch, List.of());
+            var data = new MvccStore(memory, settings.store());
+            var lifecycle = new Lifecycle();
+            lifecycle.add(data.compaction());
+            var node = keyspace.start(
+                    id,
+                    settings.node(),
+                    launch.environment(host().environmentOf(replica)),
+                    new KvStateMachine(data, random));
             node.failure().exceptionally(cause -> {
                 blameDisk(replica, cause);
                 return null;
             });
-            running.put(replica, new HostedStore(node, data));
+            var opened = machine.host(settings, node, data, keyspace::refuseNamesakes, lifecycle);
+            running.put(replica, new Running(node, data, opened.requests(), lifecycle));
         });
         return Objects.requireNonNull(running.get(replica)).node();
     }
 
-    /** The limits and timers of the first keyspace, without the options that only embedding programs have. */
-    private RaftNodeConfig configOf(Launch launch) {
-        RaftNodeConfig first = servers.config();
-        var raft = RaftConfig.of(launch.replica().server(), launch.configuration())
-                .withTimers(first.raft().electionTimeout(), first.raft().heartbeatInterval())
-                .withWindows(first.raft().windows())
-                .withRetainedEntries(first.raft().retainedEntries());
-        return RaftNodeConfig.of(first.clusterId(), raft)
-                .withStorage(first.storage())
-                .withRequests(first.maxPendingRequests(), first.requestTimeout())
-                .withMaxCommandBytes(first.maxCommandBytes())
-                .withPersistEvery(first.persistEvery())
-                .withSnapshots(first.snapshots());
-    }
-
     @Override
     public void stop(Replica replica) {
-        attempt(replica, Objects.requireNonNull(running.remove(replica)).node()::close);
+        Running stopped = Objects.requireNonNull(running.remove(replica));
+        stopped.lifecycle().close();
+        attempt(replica, stopped.node()::close);
     }
 
     @Override

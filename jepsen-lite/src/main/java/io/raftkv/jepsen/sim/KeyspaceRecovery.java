@@ -112,7 +112,7 @@ final class KeyspaceRecovery {
         if (keyspace.founders().isEmpty() && 2 * open.size() <= keyspace.wantedReplicas()) {
             return Optional.empty();
         }
-        SortedMap<Long, HostedStore> replicas = replicasOf(keyspace);
+        SortedMap<Long, KeyspaceMachine.Running> replicas = replicasOf(keyspace);
         RaftStatus leader = leaderAmong(replicas).orElse(null);
         if (leader == null) {
             return flaw("no leader", it + " has no leader");
@@ -134,7 +134,7 @@ final class KeyspaceRecovery {
         }
         for (Assignment replica : keyspace.replicas()) {
             String there = it + " has a replica on S" + replica.machine();
-            HostedStore store = replicas.get(replica.machine());
+            KeyspaceMachine.Running store = replicas.get(replica.machine());
             if (!machines.contains(replica.machine())) {
                 return flaw("misplaced", there + ", which is no longer a member");
             }
@@ -274,15 +274,15 @@ final class KeyspaceRecovery {
     }
 
     /** The replicas that run, by machine. */
-    private SortedMap<Long, HostedStore> replicasOf(Keyspace keyspace) {
-        var replicas = new TreeMap<Long, HostedStore>();
+    private SortedMap<Long, KeyspaceMachine.Running> replicasOf(Keyspace keyspace) {
+        var replicas = new TreeMap<Long, KeyspaceMachine.Running>();
         for (KeyspaceMachine machine : servers.machines()) {
             machine.replicaOf(keyspace.group()).ifPresent(store -> replicas.put(machine.id(), store));
         }
         return replicas;
     }
 
-    private static Optional<RaftStatus> leaderAmong(Map<Long, HostedStore> replicas) {
+    private static Optional<RaftStatus> leaderAmong(Map<Long, KeyspaceMachine.Running> replicas) {
         return replicas.values().stream()
                 .map(store -> store.node().status())
                 .filter(status -> status.role() == RoleName.LEADER)
@@ -310,7 +310,7 @@ final class KeyspaceRecovery {
         return new Verdict.Invalid(String.join("\n  ", lines), Set.of(flaw.kind()), List.of());
     }
 
-    private String describe(Assignment replica, @Nullable HostedStore store) {
+    private String describe(Assignment replica, KeyspaceMachine.@Nullable Running store) {
         String listed = "replica " + replica.server() + " on S" + replica.machine()
                 + (servers.catalog().machine(replica.machine()).draining() ? " (drained)" : "") + ": "
                 + replica.stage().name().toLowerCase(Locale.ROOT)

@@ -6,7 +6,7 @@ import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
-import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.workload.Store;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.RaftStatus;
@@ -20,6 +20,7 @@ import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.keyspace.ControlSettings;
 import io.raftkv.server.keyspace.FirstKeyspace;
 import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.observe.HttpEndpoints;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +40,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Key-value servers with several keyspaces. The catalog, the control plane, the hosts and the state machines are those
- * of a real server. Routing is not: a request reaches a replica of its keyspace at once, if there is one.
+ * Key-value servers with several keyspaces. The catalog, the control plane, the hosts, the replicas, and the routing
+ * and forwarding of requests are those of a real server.
  */
 final class KeyspaceServers implements Servers<Attempt> {
 
@@ -64,6 +65,11 @@ final class KeyspaceServers implements Servers<Attempt> {
     private Catalog catalog = Catalog.EMPTY;
 
     private long catalogIndex;
+
+    /** The labels of the keyspaces that must serve after the faults. */
+    private final List<String> recovered = new ArrayList<>();
+
+    private int checkups;
 
     /**
      * Starts {@code nodes} machines. Three or five of them vote in the first keyspace, and the others join as learners.
@@ -100,7 +106,11 @@ final class KeyspaceServers implements Servers<Attempt> {
     }
 
     FirstKeyspace firstKeyspaceOf(long id) {
-        return new FirstKeyspace(first.cluster().node(id), first.storeOf(id), first.replicated(id));
+        return machineOf(id).first().withCatalog();
+    }
+
+    SimulatedMachine machineOf(long id) {
+        return first.machineOf(id);
     }
 
     private void noticeKeyspaces(Catalog applied) {
@@ -203,11 +213,28 @@ final class KeyspaceServers implements Servers<Attempt> {
         if (label.equals(KeyspacesWorkload.FIRST)) {
             return first.ask(server, attempt);
         }
-        long group = groupsByLabel.getOrDefault(label, 0L);
-        return anyReplicaOf(group, machinesFrom(new Target.Server(server)))
-                .map(replica -> attempt.action().apply(build.frontEnd(replica, replica.data())))
-                .orElseGet(
-                        () -> CompletableFuture.failedFuture(new NotDoneException("no replica of " + label + " runs")));
+        return attempt.action().apply(store(server, label));
+    }
+
+    private Store store(long server, String label) {
+        Store routed = first.grpcStore(
+                server,
+                rpc -> rpc.with(HttpEndpoints.KEYSPACE_HEADER, SimulatedKeyspace.nameIn(label))
+                        .with(SimulatedKeyspace.LABEL_HEADER, label));
+        return anyReplicaOf(groupsByLabel.getOrDefault(label, 0L), machinesFrom(new Target.Server(server)))
+                .map(replica -> build.frontEnd(routed, replica.data()))
+                .orElse(routed);
+    }
+
+    /** Uses the watches, leases, locks and sessions of one keyspace, whether this server has a replica of it or not. */
+    @Override
+    public CompletableFuture<?> checkUp(long server) {
+        if (recovered.isEmpty()) {
+            return probe(server);
+        }
+        Store store = store(server, recovered.get(checkups++ % recovered.size()));
+        return probe(server)
+                .thenCompose(done -> new Checkup(store, first.nextCheckupKey(), /* isThorough= */ false).begin());
     }
 
     @Override
@@ -251,7 +278,7 @@ final class KeyspaceServers implements Servers<Attempt> {
         cluster().leaders().forEach(id -> answers.add(compact(first.replicated(id), first.storeOf(id), keep)));
         for (Keyspace keyspace : catalog.keyspaces()) {
             anyReplicaOf(keyspace.group(), machines())
-                    .ifPresent(replica -> answers.add(compact(replica.replicated(), replica.data(), keep)));
+                    .ifPresent(replica -> answers.add(compact(replica.requests(), replica.data(), keep)));
         }
         return () -> answers.stream().anyMatch(answer -> answer.state() == Future.State.SUCCESS);
     }
@@ -264,7 +291,7 @@ final class KeyspaceServers implements Servers<Attempt> {
                 .build());
     }
 
-    private static Optional<HostedStore> anyReplicaOf(long group, List<KeyspaceMachine> machines) {
+    private static Optional<KeyspaceMachine.Running> anyReplicaOf(long group, List<KeyspaceMachine> machines) {
         return machines.stream()
                 .flatMap(machine -> machine.replicaOf(group).stream())
                 .findFirst();
@@ -293,6 +320,8 @@ final class KeyspaceServers implements Servers<Attempt> {
                     || listed.founders().isEmpty()
                     || recovery.excuseOf(listed).isPresent()) {
                 workload.giveUp(keyspace.label());
+            } else {
+                recovered.add(keyspace.label());
             }
         });
         return refusal;

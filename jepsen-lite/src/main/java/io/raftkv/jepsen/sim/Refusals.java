@@ -8,7 +8,7 @@ import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import java.util.concurrent.CompletableFuture;
 
-/** Separates failures after which a request certainly had no effect from those with an unknown outcome. */
+/** For replicas without gRPC: separates failures after which a request certainly had no effect from those with an unknown outcome. */
 final class Refusals {
 
     private Refusals() {}

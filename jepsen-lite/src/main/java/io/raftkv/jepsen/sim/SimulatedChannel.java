@@ -1,59 +1,94 @@
 package io.raftkv.jepsen.sim;
 
 import io.grpc.Attributes;
-import io.grpc.BindableService;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.raftkv.jepsen.run.Accidents;
 import io.raftkv.raft.sim.Simulation;
+import io.raftkv.server.api.admission.CommonName;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects clients to the gRPC services of a simulated server, in place of gRPC's transport. Each step of a call is an
- * event of the simulation that takes no time, because {@link ClientNetwork} has carried the operation already. Calls have
- * no deadlines. When the server has stopped, they get no answer.
+ * Connects a client to the gRPC services of a simulated server, in place of gRPC's transport. Each step of a call is an
+ * event of the simulation that takes no time, because {@link ClientNetwork} carries a whole operation. When the server
+ * can no longer be reached, its calls soon end as if their connection were reset.
  */
-final class SimulatedChannel extends Channel {
-
+final class SimulatedChannel extends ManagedChannel {
     /** How a server answers a request that has failed with an unexpected exception. The exception follows. */
     private static final String INTERNAL = "etcdserver: internal error: ";
 
-    private final Simulation simulation;
-    private final BooleanSupplier isAlive;
-    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    /** A deadline on the real clock must be further away than this. It has no effect. */
+    static final Duration NO_DEADLINE = Duration.ofDays(1);
 
-    SimulatedChannel(Simulation simulation, List<BindableService> services, BooleanSupplier isAlive) {
-        this.simulation = simulation;
-        this.isAlive = isAlive;
-        for (BindableService service : services) {
-            service.bindService()
-                    .getMethods()
-                    .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+    /** The common name in the certificate of a call's client; empty for none. */
+    static final CallOptions.Key<String> CERTIFICATE = CallOptions.Key.createWithDefault("certificate", "");
+
+    /** Stands for a connection that is not reset without a cause. */
+    static final long LASTING = Long.MAX_VALUE;
+
+    private static final long KEEP_ALIVE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final Status RESET = Status.UNAVAILABLE.withDescription("the connection was lost");
+
+    /**
+     * Where a process accepts calls.
+     *
+     * @param methods by their full names
+     */
+    record Port(Executor process, Map<String, ServerMethodDefinition<?, ?>> methods) {
+        static Port of(Executor process, Stream<ServerServiceDefinition> services) {
+            return new Port(
+                    process,
+                    services.flatMap(service -> service.getMethods().stream())
+                            .collect(Collectors.toMap(
+                                    method -> method.getMethodDescriptor().getFullMethodName(), method -> method)));
         }
+    }
+
+    private final Simulation simulation;
+    private final Executor client;
+    private final Supplier<@Nullable Port> server;
+    private final LongSupplier lifetimes;
+    private boolean isShutdown;
+
+    /**
+     * A channel that connects for each call.
+     *
+     * @param client runs the client's side of the calls
+     * @param server null while the server cannot be reached
+     * @param lifetimes after how many nanoseconds the connection of a new call is reset, or {@link #LASTING}
+     */
+    SimulatedChannel(Simulation simulation, Executor client, Supplier<@Nullable Port> server, LongSupplier lifetimes) {
+        this.simulation = simulation;
+        this.client = client;
+        this.server = server;
+        this.lifetimes = lifetimes;
     }
 
     @Override
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-        var served = methods.get(method.getFullMethodName());
-        if (served == null) {
-            throw new IllegalArgumentException("simulated servers do not serve " + method.getFullMethodName());
-        }
-        return new Exchange<>(method, options, served);
+        return new Exchange<>(method, options);
     }
 
     @Override
@@ -61,133 +96,245 @@ final class SimulatedChannel extends Channel {
         return "simulation";
     }
 
+    @Override
+    public ConnectivityState getState(boolean requestConnection) {
+        return server.get() == null ? ConnectivityState.TRANSIENT_FAILURE : ConnectivityState.READY;
+    }
+
+    @Override
+    public ManagedChannel shutdown() {
+        isShutdown = true;
+        return this;
+    }
+
+    @Override
+    public ManagedChannel shutdownNow() {
+        return shutdown();
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return isShutdown;
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return isShutdown;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+        return isShutdown;
+    }
+
     /** Both ends of a call. The server may use other types for the same messages, such as encoded responses. */
     private final class Exchange<Q, A, R, S> extends ClientCall<Q, A> {
-
         private final MethodDescriptor<Q, A> method;
         private final CallOptions options;
-        private final ServerMethodDefinition<R, S> served;
-        private final Queue<R> requests = new ArrayDeque<>();
+        private final @Nullable Port port = server.get();
+        private final List<ClientStreamTracer> tracers = new ArrayList<>();
+        private final Queue<Q> requests = new ArrayDeque<>();
         private final Queue<A> responses = new ArrayDeque<>();
-        private @Nullable Listener<A> client;
-        private ServerCall.@Nullable Listener<R> service;
-        private long wantedRequests;
+        private Listener<A> listener = new Listener<>() {};
+        private @Nullable ServerEnd serverEnd;
+        private @Nullable Metadata headers;
+        private Metadata trailers = new Metadata();
         private long wantedResponses;
         private boolean isHalfClosePending;
-        private boolean isCancelled;
+        private boolean isReadyPending;
+        private boolean isDue;
         private boolean isOver;
-
-        /** The status with which the server has closed the call. */
+        /** How the call ends for the client, after the responses. */
         private @Nullable Status status;
 
-        Exchange(MethodDescriptor<Q, A> method, CallOptions options, ServerMethodDefinition<R, S> served) {
+        Exchange(MethodDescriptor<Q, A> method, CallOptions options) {
             this.method = method;
             this.options = options;
-            this.served = served;
         }
 
         @Override
-        public void start(Listener<A> listener, Metadata headers) {
-            client = listener;
+        @SuppressWarnings("unchecked") // R and S stand for whatever types the server uses
+        public void start(Listener<A> newListener, Metadata sent) {
+            listener = newListener;
+            if (port == null) {
+                abort(Status.UNAVAILABLE.withDescription("the connection was refused"));
+                return;
+            }
             var stream = ClientStreamTracer.StreamInfo.newBuilder().build();
             options.getStreamTracerFactories()
-                    .forEach(tracers ->
-                            tracers.newClientStreamTracer(stream, headers).streamCreated(Attributes.EMPTY, headers));
-            later(() -> service = served.getServerCallHandler().startCall(new ServerEnd(), headers));
+                    .forEach(factory -> tracers.add(factory.newClientStreamTracer(stream, sent)));
+            tracers.forEach(tracer -> tracer.streamCreated(Attributes.EMPTY, sent));
+            var served =
+                    Objects.requireNonNull(port.methods().get(method.getFullMethodName()), method.getFullMethodName());
+            serverEnd = new ServerEnd(port.process(), (ServerMethodDefinition<R, S>) served, sent);
+            wakeServer();
+            simulation.schedule(KEEP_ALIVE_NANOS, this::keepAlive);
+            long lifetime = lifetimes.getAsLong();
+            if (lifetime != LASTING) {
+                simulation.schedule(lifetime, () -> abort(RESET));
+            }
+            long left = options.getDeadline() == null
+                    ? LASTING
+                    : options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS);
+            if (left < NO_DEADLINE.toNanos() / 2) {
+                simulation.schedule(Math.max(0, left), () -> abort(Status.DEADLINE_EXCEEDED));
+            }
+        }
+
+        private void keepAlive() {
+            if (isConnected() && !isOver) {
+                simulation.schedule(KEEP_ALIVE_NANOS, this::keepAlive);
+            }
+        }
+
+        /** Resets the call if it is not. */
+        @SuppressWarnings("ReferenceEquality") // a restarted server has another port
+        private boolean isConnected() {
+            if (server.get() != port) {
+                abort(RESET);
+                return false;
+            }
+            return true;
         }
 
         @Override
         public void request(int count) {
             wantedResponses += count;
-            later(() -> {
-                deliver();
-                if (isOpen() && wantedResponses > 0) {
-                    tellService(ServerCall.Listener::onReady);
-                }
-            });
+            isReadyPending = true;
+            wakeServer();
+            if (!responses.isEmpty()) {
+                wakeClient();
+            }
         }
 
         @Override
         public void sendMessage(Q request) {
-            requests.add(served.getMethodDescriptor().parseRequest(method.streamRequest(request)));
-            later(this::deliver);
+            requests.add(request);
+            wakeServer();
         }
 
         @Override
         public void halfClose() {
             isHalfClosePending = true;
-            later(this::deliver);
+            wakeServer();
         }
 
         @Override
         public void cancel(@Nullable String message, @Nullable Throwable cause) {
-            if (isOver) {
-                return;
-            }
-            isOver = true;
-            simulation.schedule(0, () -> client().onClose(Status.CANCELLED.withDescription(message), new Metadata()));
-            later(() -> {
-                if (isOpen()) {
-                    isCancelled = true;
-                    tellService(ServerCall.Listener::onCancel);
-                }
-            });
+            abort(Status.CANCELLED.withDescription(message));
         }
 
-        private void deliver() {
-            while (isOpen() && wantedRequests > 0 && !requests.isEmpty()) {
-                wantedRequests--;
-                tellService(listener -> listener.onMessage(requests.remove()));
+        /** Ends the call on both sides. What is on its way is lost. */
+        private void abort(Status cause) {
+            if (!isOver) {
+                isOver = true;
+                client.execute(() -> listener.onClose(cause, new Metadata()));
+                wakeServer();
             }
-            if (isOpen() && isHalfClosePending && requests.isEmpty()) {
-                isHalfClosePending = false;
-                tellService(ServerCall.Listener::onHalfClose);
+        }
+
+        private void wakeServer() {
+            if (serverEnd != null) {
+                serverEnd.wake();
+            }
+        }
+
+        private void wakeClient() {
+            if (!isDue) {
+                isDue = true;
+                client.execute(this::deliverResponses);
+            }
+        }
+
+        private void deliverResponses() {
+            isDue = false;
+            if (!isOver && isConnected() && headers != null) {
+                var arrived = headers;
+                headers = null;
+                listener.onHeaders(arrived);
             }
             while (!isOver && wantedResponses > 0 && !responses.isEmpty()) {
                 wantedResponses--;
-                client().onMessage(responses.remove());
+                listener.onMessage(responses.remove());
             }
             if (!isOver && status != null && responses.isEmpty()) {
                 isOver = true;
-                client().onClose(status, new Metadata());
+                tracers.forEach(tracer -> tracer.inboundTrailers(trailers));
+                listener.onClose(status, trailers);
             }
         }
 
-        private boolean isOpen() {
-            return status == null && !isCancelled;
-        }
-
-        private Listener<A> client() {
-            return Objects.requireNonNull(client);
-        }
-
-        private void tellService(Consumer<ServerCall.Listener<R>> event) {
-            event.accept(Objects.requireNonNull(service));
-        }
-
-        private void later(Runnable step) {
-            simulation.schedule(0, () -> {
-                if (isAlive.getAsBoolean()) {
-                    step.run();
-                }
-            });
-        }
-
         private final class ServerEnd extends ServerCall<R, S> {
+            private final Executor process;
+            private final ServerMethodDefinition<R, S> served;
+            private final Metadata received;
+            private @Nullable Listener<R> service;
+            private long wantedRequests;
+            private boolean isAwake;
+            private boolean hasEnded;
+
+            ServerEnd(Executor process, ServerMethodDefinition<R, S> served, Metadata received) {
+                this.process = process;
+                this.served = served;
+                this.received = received;
+            }
+
+            void wake() {
+                if (!isAwake && !hasEnded) {
+                    isAwake = true;
+                    process.execute(this::deliverRequests);
+                }
+            }
+
+            private void deliverRequests() {
+                isAwake = false;
+                if (hasEnded || (!isConnected() && service == null)) {
+                    return;
+                }
+                if (service == null) {
+                    service = served.getServerCallHandler().startCall(this, received);
+                }
+                while (isOpen() && wantedRequests > 0 && !requests.isEmpty()) {
+                    wantedRequests--;
+                    service.onMessage(
+                            served.getMethodDescriptor().parseRequest(method.streamRequest(requests.remove())));
+                }
+                if (isOpen() && isHalfClosePending && requests.isEmpty()) {
+                    isHalfClosePending = false;
+                    service.onHalfClose();
+                }
+                if (isReadyPending && isReady()) {
+                    isReadyPending = false;
+                    service.onReady();
+                }
+                hasEnded = !isOpen();
+                if (status != null) {
+                    service.onComplete();
+                } else if (hasEnded) {
+                    service.onCancel();
+                }
+            }
+
+            private boolean isOpen() {
+                return status == null && !isOver;
+            }
 
             @Override
             public void request(int count) {
                 wantedRequests += count;
-                later(Exchange.this::deliver);
+                wake();
             }
 
             @Override
-            public void sendHeaders(Metadata headers) {}
+            public void sendHeaders(Metadata sent) {
+                headers = sent;
+                wakeClient();
+            }
 
             @Override
             public void sendMessage(S response) {
                 responses.add(method.parseResponse(served.getMethodDescriptor().streamResponse(response)));
-                later(Exchange.this::deliver);
+                wakeClient();
             }
 
             @Override
@@ -196,7 +343,7 @@ final class SimulatedChannel extends Channel {
             }
 
             @Override
-            public void close(Status outcome, Metadata trailers) {
+            public void close(Status outcome, Metadata sent) {
                 String text = String.valueOf(outcome.getDescription());
                 if (text.startsWith(INTERNAL) && Accidents.include(text.substring(INTERNAL.length()))) {
                     var accident = outcome.asException();
@@ -208,16 +355,22 @@ final class SimulatedChannel extends Channel {
                 }
                 if (isOpen()) {
                     status = outcome;
-                    later(() -> {
-                        tellService(ServerCall.Listener::onComplete);
-                        deliver();
-                    });
+                    trailers = sent;
+                    wakeClient();
+                    wake();
                 }
             }
 
             @Override
+            public Attributes getAttributes() {
+                return Attributes.newBuilder()
+                        .set(CommonName.FORWARDED, options.getOption(CERTIFICATE))
+                        .build();
+            }
+
+            @Override
             public boolean isCancelled() {
-                return isCancelled;
+                return isOver && status == null;
             }
 
             @Override

@@ -1,11 +1,16 @@
 package io.raftkv.jepsen.sim;
 
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.sim.SimulatedGroup;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
 import java.time.Duration;
@@ -13,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -24,6 +30,11 @@ import java.util.stream.Collectors;
  * What the tester knows about the Raft group of one keyspace, whatever the catalog says. It checks each of its steps.
  */
 final class SimulatedKeyspace {
+
+    /** Names the label that a client means. Servers pass on only a few headers, and a simulated client needs no other use of this one. */
+    static final String LABEL_HEADER = "authorization";
+
+    private static final Metadata.Key<String> LABEL = Metadata.Key.of(LABEL_HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
     private final String label;
     private final int wantedReplicas;
@@ -79,6 +90,25 @@ final class SimulatedKeyspace {
         }
         note(server, "starts");
         return group.start(config, hosted, stateMachine);
+    }
+
+    /**
+     * A request names its keyspace only by name, so it may reach one that had this name earlier, or has it later. That is no
+     * fault of the servers, but the history could not tell it from one.
+     */
+    <Q, A> ServerCall.Listener<Q> refuseNamesakes(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String meant = Objects.requireNonNullElse(headers.get(LABEL), label);
+        headers.discardAll(LABEL);
+        return meant.equals(label) || !nameIn(meant).equals(nameIn(label))
+                ? next.startCall(call, headers)
+                : Responses.refuse(
+                        call, Status.NOT_FOUND.withDescription("the request for " + meant + " has reached " + label));
+    }
+
+    /** The name of the keyspace with this label. */
+    static String nameIn(String label) {
+        return label.replaceFirst("\\..*", "");
     }
 
     /** An empty directory is created for a replica. */

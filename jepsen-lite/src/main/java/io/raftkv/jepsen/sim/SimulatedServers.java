@@ -1,34 +1,49 @@
 package io.raftkv.jepsen.sim;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.raftkv.client.ClientEnvironment;
+import io.raftkv.client.Endpoint;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.proto.etcdserverpb.AlarmMember;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.sim.SimulatedChannel.Port;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.GrpcStore;
 import io.raftkv.jepsen.workload.KeyVersions;
+import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.StoreDifference;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.kv.SpaceQuota;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.KvHash;
-import io.raftkv.server.mvcc.RequestChecker;
+import io.raftkv.server.replica.Replica;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.KvStateMachine;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.memory.MemoryStore;
-import io.raftkv.server.upkeep.QuotaWatch;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,22 +51,28 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Complete key-value servers. Each has a node with its log, and a store that loses everything since its last flush in a
- * crash. Compared with a real server, only gRPC's transport and RocksDB are missing.
+ * crash. Clients reach its {@link SimulatedMachine} through its gRPC services.
  */
 @Internal
 public final class SimulatedServers implements Servers<Attempt> {
+    /** How long a client waits for a lock. */
+    private static final Duration LOCK_PATIENCE = Duration.ofMillis(1_500);
 
-    private static final int MAX_TXN_OPERATIONS = 128;
-    private static final int MAX_REQUEST_BYTES = 4096;
-    private static final long COMPACTION_NANOS = 20_000_000;
+    /** Within this time, {@link AnswerWatch} must see the end of an operation. */
+    private static final Duration LIBRARY_TIMEOUT = Duration.ofSeconds(2);
 
-    /** A step may free a single version, and clients can wait for the last one. */
-    private static final long BETWEEN_STEPS_NANOS = 1_000_000;
+    /** The connection is reset in one of so many calls of the client library, which must recover by itself. */
+    private static final int LIBRARY_RESETS = 3;
+
+    /** The same for the calls that one server forwards to another. */
+    private static final int FORWARDING_RESETS = 50;
 
     /** One checkup of so many also writes many keys, which takes longer. */
     private static final int THOROUGH_CHECKUP = 20;
@@ -70,11 +91,13 @@ public final class SimulatedServers implements Servers<Attempt> {
     private final Map<Long, MemoryStore> memories = new HashMap<>();
     private final Map<Long, MvccStore> stores = new HashMap<>();
     private final Map<Long, DefragmentedStateMachine> stateMachines = new HashMap<>();
-    private final Map<Long, Services> services = new HashMap<>();
+    private final Map<Long, RaftNodeConfig> configs = new HashMap<>();
+    private final Map<Long, SimulatedMachine> machines = new HashMap<>();
     private final Map<String, RandomGenerator> randoms = new HashMap<>();
     private @Nullable RaftNodeConfig config;
     private int checkups;
     private boolean interleavesReads;
+    private boolean isHealed;
 
     /** One server is enough to check the quota. */
     private boolean hasKeptQuota;
@@ -87,7 +110,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     public SimulatedServers(Simulation simulation, int nodes, Build build, Trace trace) {
         this.simulation = simulation;
         this.build = build;
-        simulation.schedule(COMPACTION_NANOS, this::freeCompactedRevisions);
+
         this.cluster = new SimulatedCluster<>(simulation, nodes, trace, this::stateMachineOf, this::configure);
         this.crowd = new Crowd(simulation, this);
         this.faults = new ServiceFaults(simulation, this, crowd);
@@ -95,6 +118,7 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     private RaftNodeConfig configure(RaftNodeConfig usual) {
         config = build.configure(usual);
+        configs.put(config.raft().self(), config);
         return config;
     }
 
@@ -111,19 +135,19 @@ public final class SimulatedServers implements Servers<Attempt> {
         var usual = new KvStateMachine(store, randomOf("snapshots of S" + server));
         var stateMachine = new DefragmentedStateMachine(build.stateMachine(usual, store));
         stateMachines.put(server, stateMachine);
-        services.remove(server);
+        machines.remove(server);
         simulation.schedule(
                 0,
                 () -> { // the node is running by then
                     if (isAlive(server, store)) {
-                        var unused = servicesOf(server);
+                        var unused = machineOf(server);
                     }
                 });
         return stateMachine;
     }
 
     private void beforeStep(long server) {
-        Services running = services.get(server);
+        SimulatedMachine running = machines.get(server);
         if (running != null) {
             running.beforeStep();
         }
@@ -134,29 +158,49 @@ public final class SimulatedServers implements Servers<Attempt> {
         return randoms.computeIfAbsent(name, simulation::random);
     }
 
-    /** The services of a running server. The first call after a start creates them. */
-    private Services servicesOf(long server) {
-        return services.computeIfAbsent(server, id -> {
+    /** What a running server has beside its node. The first call after a start creates it. */
+    SimulatedMachine machineOf(long server) {
+        return machines.computeIfAbsent(server, id -> {
             MvccStore store = storeOf(id);
-            var environment = new ServiceEnvironment(
+            var process = new SimulatedProcess(
                     simulation, randomOf("services of S" + id), cluster.clock(id), () -> isAlive(id, store));
-            return new Services(simulation, environment, cluster.node(id), store, replicated(id));
+            return new SimulatedMachine(
+                    process,
+                    Objects.requireNonNull(configs.get(id)),
+                    cluster.node(id),
+                    build.storeLimits(),
+                    store,
+                    address -> new SimulatedChannel(
+                            simulation,
+                            process,
+                            () -> peerPort(id, process, address),
+                            () -> lifetime(FORWARDING_RESETS)),
+                    () -> interleavesReads);
         });
+    }
+
+    /** Null if the server at this address does not run, or if a process of another server cannot reach it. */
+    private @Nullable Port peerPort(long from, SimulatedProcess process, String address) {
+        return cluster.ids().stream()
+                .filter(to ->
+                        process.isAlive() && SimulatedCluster.addressOf(to).equals(address) && cluster.isRunning(to))
+                .filter(to -> to == from
+                        || !(cluster.network().isCut(new Link(from, to))
+                                || cluster.network().isCut(new Link(to, from))))
+                .findFirst()
+                .map(to -> machineOf(to).peerPort())
+                .orElse(null);
+    }
+
+    /** When the connection of a new call is reset: for one of so many calls, after a quarter of a millisecond to half a second. */
+    private long lifetime(int oneOf) {
+        var random = randomOf("resets");
+        return isHealed || random.nextInt(oneOf) > 0 ? SimulatedChannel.LASTING : 1L << random.nextInt(18, 30);
     }
 
     /** Whether a server is running and has not stopped since it opened this store. */
     private boolean isAlive(long server, MvccStore store) {
         return cluster.isRunning(server) && store.equals(stores.get(server));
-    }
-
-    /** Frees compacted revisions. A real server does this in a separate loop. */
-    private void freeCompactedRevisions() {
-        boolean isMoreToDo = false;
-        for (long server : cluster.ids()) {
-            isMoreToDo |=
-                    cluster.isRunning(server) && storeOf(server).compaction().step();
-        }
-        simulation.schedule(isMoreToDo ? BETWEEN_STEPS_NANOS : COMPACTION_NANOS, this::freeCompactedRevisions);
     }
 
     @Override
@@ -166,7 +210,7 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     @Override
     public CompletableFuture<Answer> ask(long server, Attempt attempt) {
-        return attempt.action().apply(store(server));
+        return attempt.action().apply(build.frontEnd(grpcStore(server, UnaryOperator.identity()), storeOf(server)));
     }
 
     @Override
@@ -177,9 +221,8 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     @Override
     public CompletableFuture<?> checkUp(long server) {
-        boolean isThorough = randomOf("checkups").nextInt(THOROUGH_CHECKUP) == 0;
-        String key = "checkup/" + checkups++;
-        var checkup = new Checkup(store(server), key, isThorough);
+        String key = nextCheckupKey();
+        var checkup = new Checkup(store(server), key, randomOf("checkups").nextInt(THOROUGH_CHECKUP) == 0);
         if (hasKeptQuota) {
             return checkup.begin();
         }
@@ -189,33 +232,115 @@ public final class SimulatedServers implements Servers<Attempt> {
         });
     }
 
-    /** Gives the server a quota, but only for the requests of this checkup. */
-    private CompletableFuture<?> checkQuota(long server, String key) {
-        MvccStore store = storeOf(server);
-        var quota = new SpaceQuota(store.sizeInBytes() + QuotaCheckup.ROOM_BYTES, store::sizeInBytes);
-        var unused = new QuotaWatch(store, quota, servicesOf(server).alarms(), server); // raises the alarm
-        var limited = new FrontEnd(replicated(server, quota), servicesOf(server), false);
-        return new QuotaCheckup(limited, server, key, randomOf("checkups")).begin();
+    /** A key that no other checkup uses. */
+    String nextCheckupKey() {
+        return "checkup/" + checkups++;
     }
 
-    /** The client interface of a running server. It stops working when the server stops. */
+    /** Gives the server a quota, for the time of this checkup. Versions that a compaction has freed do not count against it. */
+    private CompletableFuture<?> checkQuota(long server, String key) {
+        Replica replica = machineOf(server).first();
+        replica.setQuota(Math.max(
+                        0,
+                        replica.store().sizeInBytes()
+                                - replica.store().compaction().reclaimableBytes())
+                + QuotaCheckup.ROOM_BYTES);
+        return new QuotaCheckup(asRoot(server), server, key, randomOf("checkups"))
+                .begin()
+                .whenComplete((done, failure) -> replica.setQuota(0));
+    }
+
+    /** The client interface of a running server, with all permissions. It stops working when the server stops. */
     public Store store(long server) {
-        return build.frontEnd(new FrontEnd(replicated(server), servicesOf(server), interleavesReads), storeOf(server));
+        return build.frontEnd(asRoot(server), storeOf(server));
+    }
+
+    private Store asRoot(long server) {
+        MvccStore store = storeOf(server);
+        return grpcStore(
+                server,
+                rpc -> rpc.through(new ClientInterceptor() {
+                    @Override
+                    public <Q, A> ClientCall<Q, A> interceptCall(
+                            MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                        return next.newCall(
+                                method,
+                                options.withOption(
+                                        SimulatedChannel.CERTIFICATE,
+                                        store.auth().isEnabled() ? "root" : ""));
+                    }
+                }));
+    }
+
+    /** A running server as an anonymous client sees it, with a change of all calls, such as a header. */
+    Store grpcStore(long server, UnaryOperator<Rpc> change) {
+        SimulatedMachine machine = machineOf(server);
+        var channel = new SimulatedChannel(
+                simulation,
+                this::execute,
+                () -> machine.process().isAlive() ? machine.clientPort() : null,
+                () -> SimulatedChannel.LASTING);
+        var rpc = new Rpc(channel, this::after, SimulatedChannel.NO_DEADLINE, true);
+        return new GrpcStore(change.apply(rpc), LOCK_PATIENCE, () -> Optional.of(newClient(server)));
+    }
+
+    /** The real client library, with an endpoint for each machine. It begins with that of {@code server}. */
+    private KvClient newClient(long server) {
+        var ids = new ArrayList<>(cluster.ids());
+        Collections.rotate(ids, -ids.indexOf(server));
+        var endpoints =
+                ids.stream().map(id -> new Endpoint("server", id.intValue())).toList();
+        return KvClient.withSession(
+                KvClientConfig.of(endpoints).requestTimeout(LIBRARY_TIMEOUT), new SimulatedClients());
+    }
+
+    /** The port of an endpoint is the id of its server. */
+    private final class SimulatedClients implements ClientEnvironment {
+        @Override
+        public Deadline.Ticker clock() {
+            return new Deadline.Ticker() {
+                @Override
+                public long nanoTime() {
+                    return simulation.now();
+                }
+            };
+        }
+
+        @Override
+        public void schedule(long delayNanos, Runnable task) {
+            simulation.schedule(delayNanos, task);
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return randomOf("client library");
+        }
+
+        @Override
+        public ManagedChannel connect(Endpoint endpoint, Supplier<ManagedChannel> overTcp) {
+            long id = endpoint.port();
+            return new SimulatedChannel(
+                    simulation,
+                    SimulatedServers.this::execute,
+                    () -> cluster.isRunning(id) ? machineOf(id).clientPort() : null,
+                    () -> lifetime(LIBRARY_RESETS));
+        }
+    }
+
+    /** Runs a task of a client. */
+    private void execute(Runnable task) {
+        simulation.schedule(0, task);
+    }
+
+    private CompletableFuture<Void> after(Duration time) {
+        var over = new CompletableFuture<Void>();
+        simulation.schedule(time.toNanos(), () -> over.complete(null));
+        return over;
     }
 
     /** The operator interface of a running server. It stops working when the server stops. */
     ReplicatedStore replicated(long server) {
-        return replicated(server, SpaceQuota.NONE);
-    }
-
-    private ReplicatedStore replicated(long server, SpaceQuota quota) {
-        return new ReplicatedStore(
-                cluster.node(server),
-                storeOf(server),
-                new RequestChecker(MAX_TXN_OPERATIONS),
-                MAX_REQUEST_BYTES,
-                Runnable::run,
-                quota);
+        return machineOf(server).first().requests();
     }
 
     /** Makes a running server apply nothing for a while. The result says later whether that has begun. */
@@ -250,11 +375,15 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     @Override
     public void setPaused(List<Long> ids, boolean paused) {
-        ids.stream().map(services::get).filter(Objects::nonNull).forEach(service -> service.setPaused(paused));
+        ids.stream()
+                .map(machines::get)
+                .filter(Objects::nonNull)
+                .forEach(machine -> machine.process().setPaused(paused));
     }
 
     @Override
     public void heal() {
+        isHealed = true;
         faults.heal();
         stateMachines.values().forEach(DefragmentedStateMachine::heal);
         setPaused(cluster.ids(), false);

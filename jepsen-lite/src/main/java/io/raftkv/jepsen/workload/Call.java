@@ -36,6 +36,8 @@ public final class Call<A> {
     /** Completes when the call ends, with the failure for all wishes that no response has met. */
     private final CompletableFuture<Throwable> end = new CompletableFuture<>();
 
+    private volatile boolean isComplete;
+
     private Call(ClientCall<?, A> call) {
         this.call = call;
     }
@@ -60,6 +62,7 @@ public final class Call<A> {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
+                        call.isComplete = status.isOk();
                         call.end.complete(meaningOf(status, departure));
                     }
                 },
@@ -81,6 +84,13 @@ public final class Call<A> {
     /** The first response. Fails if the call ends without one. */
     public CompletableFuture<A> first() {
         return until(response -> true);
+    }
+
+    /** All responses, when the server has ended the call without an error. */
+    CompletableFuture<List<A>> all() {
+        return end.thenCompose(failure -> isComplete
+                ? CompletableFuture.completedFuture(List.copyOf(responses))
+                : CompletableFuture.failedFuture(failure));
     }
 
     /** A past or future response that meets a condition. Fails if the call ends without one. */

@@ -45,11 +45,14 @@ public record Rpc(
 
     /** Sends a request, and completes with the first response. A stream is then cancelled. */
     public <Q, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
-        var options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        var call = Call.begin(this, method, request, options, Duration.ZERO);
+        var call = Call.begin(this, method, request, untilTimeout(), Duration.ZERO);
         return method.getType().serverSendsOneMessage()
                 ? call.first()
                 : call.first().whenComplete((response, failure) -> call.cancel());
+    }
+
+    CallOptions untilTimeout() {
+        return CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Begins a call that lasts until the server ends it or the caller cancels it. */

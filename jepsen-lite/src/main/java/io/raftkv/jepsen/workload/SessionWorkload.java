@@ -1,6 +1,6 @@
 package io.raftkv.jepsen.workload;
 
-import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.client.KvClient;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.SessionChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
@@ -15,11 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Each client increments its own counter, and repeats an increment, at any server, until it is acknowledged. The
- * counter is the version of a key, which increases by one with each put.
+ * counter is the version of a key, which increases by one with each put. One client in three leaves the repetitions to the client
+ * library, where there is one.
  */
 final class SessionWorkload implements Workload {
 
     private static final String PREFIX = "counter/";
+
+    private static final int CLIENTS_PER_LIBRARY = 3;
 
     private final Map<Integer, Client> clients = new HashMap<>();
 
@@ -28,6 +31,10 @@ final class SessionWorkload implements Workload {
         private final String key;
         private long number;
         private boolean isAcknowledged = true;
+        private volatile @Nullable KvClient library;
+
+        /** From then on it never repeats an increment, because the library would take that for a new one. */
+        private boolean usesLibrary;
 
         /** The id of the session, 0 before it is open. */
         private long session;
@@ -36,7 +43,11 @@ final class SessionWorkload implements Workload {
             this.key = PREFIX + client;
         }
 
-        CompletableFuture<PutResponse> put(Store store, long increment) {
+        /** The library is fetched with the first increment, and used once that is acknowledged. */
+        CompletableFuture<?> put(Store store, long increment, boolean fetchesLibrary) {
+            if (fetchesLibrary && library == null) {
+                library = store.newClient().orElse(null);
+            }
             long known = use(0);
             var open = known == 0 ? store.openSession() : CompletableFuture.completedFuture(known);
             return open.thenCompose(id -> store.put(
@@ -56,16 +67,21 @@ final class SessionWorkload implements Workload {
     @Override
     public Attempt next(RandomGenerator random, int client) {
         var state = clients.computeIfAbsent(client, Client::new);
-        if (state.isAcknowledged) {
+        if (state.isAcknowledged || state.usesLibrary) {
+            state.usesLibrary = state.library != null;
             state.number++;
             state.isAcknowledged = false;
         }
         long increment = state.number;
+        KvClient library = state.usesLibrary ? state.library : null;
         return new Attempt(
                 "increment",
                 Integer.toString(client),
                 increment,
-                store -> state.put(store, increment).thenApply(put -> new Answer(increment)));
+                store -> (library == null
+                                ? state.put(store, increment, client % CLIENTS_PER_LIBRARY == 2)
+                                : LibraryCalls.put(library, state.key, Long.toString(increment)))
+                        .thenApply(put -> new Answer(increment)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.workload;
 
+import io.raftkv.client.KvClient;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
@@ -126,11 +127,16 @@ public interface Store {
         return unsupported("locks");
     }
 
-    /**
-     * The whole gRPC API of the server, if it has one. In the simulation, only these calls pass through the server's
-     * gRPC services and its check of tokens.
-     */
+    /** The whole gRPC API of the server, if it has one. */
     default Optional<Rpc> rpc() {
+        return Optional.empty();
+    }
+
+    /**
+     * A new client of the library, with a session, that begins at this server and turns to others by itself. Unlike this
+     * interface, it repeats requests. Only the simulation offers one; its methods that block must not be used.
+     */
+    default Optional<KvClient> newClient() {
         return Optional.empty();
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.workload;
 
+import io.raftkv.client.KeyRange;
+import io.raftkv.client.Watch;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Some clients write to a few keys, and the others watch all of these keys. A watcher ends its watch after a while, and
  * starts another one at the next revision, mostly at another server. Some watchers read slowly, and some start again at
- * the first revision.
+ * the first revision. One in two uses the client library, where there is one, which also changes servers within a watch.
  */
 final class WatchWorkload implements Workload {
 
@@ -76,7 +78,21 @@ final class WatchWorkload implements Workload {
         boolean beginsAnew = random.nextInt(WATCHES_PER_NEW_BEGINNING) == 0;
         long from = beginsAnew ? FIRST_REVISION : next.getOrDefault(client, FIRST_REVISION);
         return new Attempt(
-                "watch", null, from, store -> watch(store, from, time, pause).thenApply(Answer::new));
+                "watch",
+                null,
+                from,
+                store -> (client % CLIENTS_PER_WRITER == 2
+                                ? watchWithLibrary(store, from, time, pause)
+                                : watch(store, from, time, pause))
+                        .thenApply(Answer::new));
+    }
+
+    private static CompletableFuture<List<List<Object>>> watchWithLibrary(
+            Store store, long from, Duration time, Duration pause) {
+        var watch = Watch.of(KeyRange.between(Etcd.bytes(FROM), Etcd.bytes(TO))).from(from);
+        return store.newClient()
+                .map(client -> Rpc.at(store, timer -> LibraryCalls.watch(client, timer, watch, time, pause)))
+                .orElseGet(() -> watch(store, from, time, pause));
     }
 
     private static CompletableFuture<List<List<Object>>> watch(Store store, long from, Duration time, Duration pause) {

@@ -114,7 +114,7 @@ final class BlindMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lease.Leases",
+                            "lease.LeaseRequests",
                             "replicated.read(() -> {\n            var response = LeaseTimeToLiveResponse",
                             "replicated.readNow(() -> {\n            var response = LeaseTimeToLiveResponse")),
             // A leader or candidate campaigns again with its lease and another value. The call succeeds, but Leader,
@@ -124,7 +124,7 @@ final class BlindMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.Line",
+                            "lock.LockQueue",
                             ".setTarget(Compare.CompareTarget.VALUE)\n"
                                     + "                                .setResult(Compare.CompareResult.EQUAL)\n"
                                     + "                                .setValue(value))",

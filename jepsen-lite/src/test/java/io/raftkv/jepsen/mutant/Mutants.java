@@ -168,7 +168,7 @@ final class Mutants {
                     "a transaction compares only the first key of an interval",
                     Trial.of("store", "none"),
                     1,
-                    ofServer("mvcc.Comparison", "} while (scan.next());", "} while (false);")),
+                    ofServer("mvcc.TxnCompare", "} while (scan.next());", "} while (false);")),
             Mutant.of(
                     "the compacted revision itself can no longer be read",
                     Trial.of("store", "none"),
@@ -223,7 +223,7 @@ final class Mutants {
                                     + " events)",
                             Trial.of("watch", "none"),
                             3,
-                            ofServer("watch.Watch", "isUpToDate && startRevision", "startRevision"))
+                            ofServer("watch.OpenWatch", "isUpToDate && startRevision", "startRevision"))
                     .foundBy(3),
             Mutant.of(
                             "a slow watch continues after a compaction as if it had missed nothing",
@@ -266,7 +266,7 @@ final class Mutants {
                     Trial.of("lock", "none").seconds(20),
                     3,
                     ofServer(
-                            "lock.Line",
+                            "lock.LockQueue",
                             "if (refused == null) {\n                        awaitTurn(name, place, turn);",
                             "if (refused == null) { turn.complete(answer.getHeader().getRevision());")));
 

@@ -14,7 +14,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.Line",
+                            "lock.LockQueue",
                             "AFTER_SEPARATOR = ByteString.copyFromUtf8(\"0\");",
                             "AFTER_SEPARATOR = ByteString.copyFromUtf8(\"1\");")),
             Mutant.of(
@@ -22,7 +22,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.Line",
+                            "lock.LockQueue",
                             ".addCompare(isHeld(place))\n                        .addSuccess(RequestOp.newBuilder()\n",
                             ".addSuccess(RequestOp.newBuilder()\n")),
             Mutant.of(
@@ -30,7 +30,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.Line",
+                            "lock.LockQueue",
                             ".setResult(Compare.CompareResult.EQUAL)\n"
                                     + "                .setCreateRevision(place.created())",
                             ".setResult(Compare.CompareResult.GREATER).setCreateRevision(place.created() - 1)")),
@@ -44,7 +44,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.Line",
+                            "lock.LockQueue",
                             ".setSortTarget(SortTarget.CREATE)\n                .setSortOrder(SortOrder.ASCEND)",
                             ".setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.ASCEND)")),
             Mutant.of(
@@ -52,27 +52,31 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.Line",
+                            "lock.LockQueue",
                             ".setSortOrder(SortOrder.ASCEND)",
                             ".setSortOrder(SortOrder.ASCEND).setSerializable(true)")),
             Mutant.of(
                     "a leader that campaigns again gets the revision of its last write as its place",
                     Trial.DRAWN,
                     1,
-                    ofServer("lock.Line", "found.getKvs(0).getCreateRevision()", "found.getKvs(0).getModRevision()")),
+                    ofServer(
+                            "lock.LockQueue",
+                            "found.getKvs(0).getCreateRevision()",
+                            "found.getKvs(0).getModRevision()")),
             Mutant.of(
                     "an observer is not told of a successor with the same value",
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.Observation",
+                            "lock.LeaderObservation",
                             "!now.equals(told)",
                             "(told == null || !now.getValue().equals(told.getValue()))")),
             Mutant.of(
                     "an observer misses a change between its look and its watch",
                     Trial.DRAWN,
                     1,
-                    ofServer("lock.Observation", "\n                        .setStartRevision(revision + 1)", "")),
+                    ofServer(
+                            "lock.LeaderObservation", "\n                        .setStartRevision(revision + 1)", "")),
             Mutant.of(
                     "a slow observer is never told of anything again",
                     Trial.DRAWN,
@@ -132,7 +136,7 @@ final class ServiceMistakes {
                     "every user can renew every lease",
                     Trial.DRAWN,
                     1,
-                    ofServer("lease.Leases", "store.requireWriteOfLease(id, caller);", "")),
+                    ofServer("lease.LeaseRequests", "store.requireWriteOfLease(id, caller);", "")),
             Mutant.of(
                     "a token stays valid after a change of the password",
                     Trial.DRAWN,

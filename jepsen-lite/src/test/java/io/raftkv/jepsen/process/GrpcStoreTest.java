@@ -11,10 +11,12 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
+import io.raftkv.jepsen.workload.GrpcStore;
 import io.raftkv.jepsen.workload.NotDoneException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -62,7 +64,8 @@ class GrpcStoreTest {
     }
 
     private Throwable failureOfAPut(Program program) {
-        return new GrpcStore(channel, TimeUnit.SECONDS.toNanos(30), program)
+        return GrpcStore.over(
+                        channel, Duration.ofNanos(TimeUnit.SECONDS.toNanos(30)), program instanceof Program.RaftKv)
                 .put(PutRequest.getDefaultInstance())
                 .handle((answer, failure) -> failure)
                 .join();

@@ -17,7 +17,7 @@ class ServerLogsTest {
         assertThat(found("""
             2026-01-01T00:00:00.000Z ERROR Answers - request failed because of an internal error
             java.util.concurrent.CompletionException: java.util.ConcurrentModificationException
-            \tat io.raftkv.server.api.Answers.send(Answers.java:1)
+            \tat io.raftkv.server.api.admission.Responses.send(Answers.java:1)
             Caused by: java.util.ConcurrentModificationException: null
             \tat java.base/java.util.LinkedHashMap.nextNode(LinkedHashMap.java:2)
             \tat io.raftkv.server.mvcc.PageCounts.nearest(PageCounts.java:3)

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 class KeyspacesTest {
+    /** That of every simulated cluster. */
+    private static final long FIRST_CLUSTER_ID = 0xC1;
 
     private static final String RUNS = "raftkv.keyspaces.runs";
     private static final Draw DRAW = new Draw("keyspaces", null);
@@ -257,7 +259,8 @@ class KeyspacesTest {
         return new Build() {
             @Override
             public Store frontEnd(Store usual, MvccStore store) {
-                return usual instanceof HostedStore ? frontEnd.apply(usual) : usual;
+                boolean isFirst = store.header().getClusterId() == FIRST_CLUSTER_ID;
+                return !isFirst ? frontEnd.apply(usual) : usual;
             }
         };
     }

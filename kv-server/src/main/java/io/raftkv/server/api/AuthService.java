@@ -37,7 +37,9 @@ import io.raftkv.client.proto.etcdserverpb.AuthUserRevokeRoleResponse;
 import io.raftkv.client.proto.etcdserverpb.AuthenticateRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthenticateResponse;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
-import io.raftkv.server.auth.Accounts;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
+import io.raftkv.server.auth.AuthRequests;
 import io.raftkv.server.auth.Logins;
 import io.raftkv.server.proto.InternalRequest;
 import java.util.function.Function;
@@ -45,7 +47,7 @@ import java.util.function.Supplier;
 
 /** etcd's Auth service. */
 public final class AuthService extends AuthGrpc.AuthImplBase {
-    private final Accounts accounts;
+    private final AuthRequests accounts;
     private final Logins logins;
     private final Supplier<ResponseHeader> headers;
 
@@ -54,7 +56,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
      *
      * @param headers creates a header with this member's current revision
      */
-    public AuthService(Accounts accounts, Logins logins, Supplier<ResponseHeader> headers) {
+    public AuthService(AuthRequests accounts, Logins logins, Supplier<ResponseHeader> headers) {
         this.accounts = accounts;
         this.logins = logins;
         this.headers = headers;
@@ -62,7 +64,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
-        Answers.send(
+        Responses.send(
                 logins.authenticate(request.getName(), request.getPassword()),
                 token -> AuthenticateResponse.newBuilder()
                         .setHeader(headers.get())
@@ -73,7 +75,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> observer) {
-        Answers.send(
+        Responses.send(
                 accounts.status(),
                 state -> AuthStatusResponse.newBuilder()
                         .setHeader(headers.get())
@@ -103,7 +105,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> observer) {
-        Answers.send(
+        Responses.send(
                 accounts.addUser(request, Authentication.caller()),
                 added -> AuthUserAddResponse.newBuilder()
                         .setHeader(added.getHeader())
@@ -114,7 +116,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void userChangePassword(
             AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> observer) {
-        Answers.send(
+        Responses.send(
                 accounts.changePassword(request, Authentication.caller()),
                 changed -> AuthUserChangePasswordResponse.newBuilder()
                         .setHeader(changed.getHeader())
@@ -151,7 +153,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> observer) {
-        Answers.send(
+        Responses.send(
                 accounts.rolesOf(request.getName(), Authentication.caller()),
                 roles -> AuthUserGetResponse.newBuilder()
                         .setHeader(headers.get())
@@ -162,7 +164,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> observer) {
-        Answers.send(
+        Responses.send(
                 accounts.users(Authentication.caller()),
                 users -> AuthUserListResponse.newBuilder()
                         .setHeader(headers.get())
@@ -213,7 +215,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> observer) {
-        Answers.send(
+        Responses.send(
                 accounts.permissionsOf(request.getRole(), Authentication.caller()),
                 permissions -> AuthRoleGetResponse.newBuilder()
                         .setHeader(headers.get())
@@ -224,7 +226,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> observer) {
-        Answers.send(
+        Responses.send(
                 accounts.roles(Authentication.caller()),
                 roles -> AuthRoleListResponse.newBuilder()
                         .setHeader(headers.get())
@@ -235,7 +237,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     private <A> void change(
             InternalRequest.Builder request, Function<ResponseHeader, A> answer, StreamObserver<A> observer) {
-        Answers.send(
+        Responses.send(
                 accounts.change(request, Authentication.caller()),
                 changed -> answer.apply(changed.getHeader()),
                 observer);

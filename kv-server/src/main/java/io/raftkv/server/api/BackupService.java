@@ -8,6 +8,7 @@ import io.raftkv.client.proto.raftkv.BackupRequest;
 import io.raftkv.client.proto.raftkv.LogRequest;
 import io.raftkv.client.proto.raftkv.LogResponse;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.auth.AuthCopy;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +48,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     public void log(LogRequest request, StreamObserver<LogResponse> observer) {
         var status = node.status();
         long index = request.getIndex() == 0 ? status.lastLogIndex() : request.getIndex();
-        Answers.send(
+        Responses.send(
                 node.readLog(Math.max(1, index), 0)
                         .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
                         .exceptionallyCompose(late -> CompletableFuture.failedFuture(

@@ -12,7 +12,9 @@ import io.raftkv.client.proto.etcdserverpb.MemberRemoveRequest;
 import io.raftkv.client.proto.etcdserverpb.MemberRemoveResponse;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateRequest;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateResponse;
-import io.raftkv.server.members.Member;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
+import io.raftkv.server.members.ClusterMember;
 import io.raftkv.server.members.MemberChanges;
 import io.raftkv.server.members.MemberDirectory;
 import io.raftkv.server.members.Roster;
@@ -35,7 +37,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
-        Answers.send(
+        Responses.send(
                 request.getLinearizable() ? directory.latest() : directory.known(),
                 roster -> MemberListResponse.newBuilder()
                         .setHeader(store.header())
@@ -46,8 +48,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
-        var role = request.getIsLearner() ? Member.Role.LEARNER : Member.Role.VOTER;
-        Answers.send(
+        var role = request.getIsLearner() ? ClusterMember.Role.LEARNER : ClusterMember.Role.VOTER;
+        Responses.send(
                 changes.as(Authentication.caller()).add(request.getPeerURLsList(), role),
                 added -> MemberAddResponse.newBuilder()
                         .setHeader(store.header())
@@ -59,7 +61,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> observer) {
-        Answers.send(
+        Responses.send(
                 changes.as(Authentication.caller()).remove(request.getID()),
                 roster -> MemberRemoveResponse.newBuilder()
                         .setHeader(store.header())
@@ -70,7 +72,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> observer) {
-        Answers.send(
+        Responses.send(
                 changes.as(Authentication.caller()).move(request.getID(), request.getPeerURLsList()),
                 roster -> MemberUpdateResponse.newBuilder()
                         .setHeader(store.header())
@@ -81,7 +83,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> observer) {
-        Answers.send(
+        Responses.send(
                 changes.as(Authentication.caller()).promote(request.getID()),
                 roster -> MemberPromoteResponse.newBuilder()
                         .setHeader(store.header())
@@ -94,13 +96,13 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         return roster.members().stream().map(ClusterService::print).toList();
     }
 
-    static io.raftkv.client.proto.etcdserverpb.Member print(Member member) {
+    static io.raftkv.client.proto.etcdserverpb.Member print(ClusterMember member) {
         return io.raftkv.client.proto.etcdserverpb.Member.newBuilder()
                 .setID(member.id())
                 .setName(member.name())
                 .addAllPeerURLs(member.peerUrls())
                 .addAllClientURLs(member.clientUrls())
-                .setIsLearner(member.role() != Member.Role.VOTER)
+                .setIsLearner(member.role() != ClusterMember.Role.VOTER)
                 .build();
     }
 }

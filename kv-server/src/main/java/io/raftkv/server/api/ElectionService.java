@@ -14,21 +14,23 @@ import io.raftkv.client.proto.v3electionpb.ProclaimResponse;
 import io.raftkv.client.proto.v3electionpb.ResignRequest;
 import io.raftkv.client.proto.v3electionpb.ResignResponse;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.lock.Line;
-import io.raftkv.server.lock.Observation;
-import io.raftkv.server.lock.Place;
-import io.raftkv.server.lock.Waiting;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
+import io.raftkv.server.lock.LeaderObservation;
+import io.raftkv.server.lock.LockQueue;
+import io.raftkv.server.lock.QueueEntry;
+import io.raftkv.server.lock.Waiters;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import java.util.concurrent.CompletableFuture;
 
 /** etcd's Election service. */
 public final class ElectionService extends ElectionGrpc.ElectionImplBase {
-    private final Waiting waiting;
+    private final Waiters waiting;
     private final ResponseHeaders headers;
 
     /** Serves the elections of this member's cluster. */
-    public ElectionService(Waiting waiting, ResponseHeaders headers) {
+    public ElectionService(Waiters waiting, ResponseHeaders headers) {
         this.waiting = waiting;
         this.headers = headers;
     }
@@ -37,7 +39,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> observer) {
         var turn = waiting.as(Authentication.caller()).begin(request.getName(), request.getLease(), request.getValue());
         ((ServerCallStreamObserver<?>) observer).setOnCancelHandler(turn::giveUp);
-        Answers.send(
+        Responses.send(
                 turn.outcome(),
                 won -> CampaignResponse.newBuilder()
                         .setHeader(headers.at(won.revision()))
@@ -57,7 +59,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             return;
         }
         var leader = request.getLeader();
-        Answers.send(
+        Responses.send(
                 line().setValue(placeOf(leader), leader.getLease(), request.getValue()),
                 revision -> ProclaimResponse.newBuilder()
                         .setHeader(headers.at(revision))
@@ -67,7 +69,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
-        Answers.send(
+        Responses.send(
                 line().first(request.getName())
                         .thenCompose(first -> first.getKvsCount() == 0
                                 ? CompletableFuture.failedFuture(new KvException(KvError.NOBODY_ELECTED))
@@ -86,7 +88,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         var call = (ServerCallStreamObserver<LeaderResponse>) observer;
-        var observation = new Observation(line(), request.getName(), new Observation.Observer() {
+        var observation = new LeaderObservation(line(), request.getName(), new LeaderObservation.Observer() {
             @Override
             public boolean isReady() {
                 return call.isReady();
@@ -102,7 +104,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
             @Override
             public void fail(Throwable cause) {
-                call.onError(Answers.statusOf(RaftNode.causeOf(cause)).asRuntimeException());
+                call.onError(Responses.statusOf(RaftNode.causeOf(cause)).asRuntimeException());
             }
         });
         call.setOnCancelHandler(observation::close);
@@ -117,7 +119,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             refuseWithoutKey(observer);
             return;
         }
-        Answers.send(
+        Responses.send(
                 line().leave(placeOf(request.getLeader())),
                 revision -> ResignResponse.newBuilder()
                         .setHeader(headers.at(revision))
@@ -125,16 +127,16 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 observer);
     }
 
-    private Line line() {
+    private LockQueue line() {
         return waiting.as(Authentication.caller()).line();
     }
 
     private static void refuseWithoutKey(StreamObserver<?> observer) {
         observer.onError(
-                Answers.statusOf(new KvException(KvError.NO_LEADER_KEY)).asRuntimeException());
+                Responses.statusOf(new KvException(KvError.NO_LEADER_KEY)).asRuntimeException());
     }
 
-    private static Place placeOf(LeaderKey leader) {
-        return new Place(leader.getKey(), leader.getRev());
+    private static QueueEntry placeOf(LeaderKey leader) {
+        return new QueueEntry(leader.getKey(), leader.getRev());
     }
 }

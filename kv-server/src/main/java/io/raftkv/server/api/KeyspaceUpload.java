@@ -9,6 +9,7 @@ import io.raftkv.client.proto.raftkv.RestoreKeyspaceRequest;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.keyspace.KeyspaceAdmin;
@@ -110,7 +111,7 @@ public final class KeyspaceUpload implements StreamObserver<RestoreKeyspaceReque
                     .withDescription("the server could not store the snapshot: " + FileTrouble.reason(e))
                     .asException());
         } catch (InterruptedException | RuntimeException e) {
-            call.onError(Answers.statusOf(RaftNode.causeOf(e)).asException());
+            call.onError(Responses.statusOf(RaftNode.causeOf(e)).asException());
         }
     }
 

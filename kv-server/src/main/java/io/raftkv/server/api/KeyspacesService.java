@@ -16,6 +16,8 @@ import io.raftkv.client.proto.raftkv.RestoreKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceResponse;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.keyspace.KeyspaceAdmin;
@@ -49,7 +51,7 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     @Override
     public void which(WhichKeyspaceRequest request, StreamObserver<WhichKeyspaceResponse> observer) {
-        Answers.send(
+        Responses.send(
                 CompletableFuture.completedFuture(
                         WhichKeyspaceResponse.newBuilder().setName(name).build()),
                 observer);
@@ -115,7 +117,7 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
             @Override
             public void onCompleted() {
-                Answers.send(notHere(), observer);
+                Responses.send(notHere(), observer);
             }
         };
     }
@@ -127,6 +129,6 @@ public final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     }
 
     private <A> void serve(Function<KeyspaceAdmin, CompletableFuture<A>> request, StreamObserver<A> observer) {
-        Answers.send(admin == null ? notHere() : request.apply(admin.as(Authentication.caller())), observer);
+        Responses.send(admin == null ? notHere() : request.apply(admin.as(Authentication.caller())), observer);
     }
 }

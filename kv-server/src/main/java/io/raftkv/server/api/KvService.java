@@ -14,10 +14,12 @@ import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeStreamResponse;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.rights.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -26,24 +28,27 @@ import java.util.function.BiFunction;
 public final class KvService extends KVGrpc.KVImplBase {
 
     private final ReplicatedStore store;
-    /** Serves this member's store. */
-    public KvService(ReplicatedStore store) {
+    private final long partBytes;
+    /** Serves this member's store. The parts of a RangeStream have about {@code partBytes}. */
+    public KvService(ReplicatedStore store, long partBytes) {
+        this.partBytes = partBytes;
         this.store = store.as(Caller.ANONYMOUS);
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
         var ofCaller = Authentication.as(store);
-        Answers.build(room -> ofCaller.range(request, room), observer);
+        Responses.build(room -> ofCaller.range(request, room), observer);
     }
 
     @Override
     public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> observer) {
         try {
             var call = (ServerCallStreamObserver<RangeStreamResponse>) observer;
-            new RangeStream(Authentication.as(store).rangeInParts(request), call, ResponseMemory.current()).start();
+            new RangeStream(Authentication.as(store).rangeInParts(request, partBytes), call, ResponseMemory.current())
+                    .start();
         } catch (KvException refused) {
-            observer.onError(Answers.statusOf(refused).asRuntimeException());
+            observer.onError(Responses.statusOf(refused).asRuntimeException());
         }
     }
 
@@ -63,9 +68,9 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private <A> void write(
-            BiFunction<ReplicatedStore, AnswerRoom, CompletableFuture<A>> write, StreamObserver<A> observer) {
+            BiFunction<ReplicatedStore, ResponseLimit, CompletableFuture<A>> write, StreamObserver<A> observer) {
         var memory = ResponseMemory.current();
-        Answers.send(
+        Responses.send(
                 SessionService.write(
                         Authentication.as(store), written -> memory.build(room -> write.apply(written, room))),
                 observer);
@@ -73,6 +78,6 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> observer) {
-        Answers.send(Authentication.as(store).compact(request), observer);
+        Responses.send(Authentication.as(store).compact(request), observer);
     }
 }

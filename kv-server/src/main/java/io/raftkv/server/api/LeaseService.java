@@ -16,7 +16,9 @@ import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.lease.Leases;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
+import io.raftkv.server.lease.LeaseRequests;
 import io.raftkv.server.rights.Caller;
 import java.util.function.Supplier;
 
@@ -26,7 +28,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     /** The number of keep-alive requests of a client that are processed at the same time. */
     private static final int KEEP_ALIVES_AT_ONCE = 1_000;
 
-    private final Leases leases;
+    private final LeaseRequests leases;
 
     private final Supplier<ResponseHeader> headers;
 
@@ -35,7 +37,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
      *
      * @param headers creates a header with this member's current revision
      */
-    public LeaseService(Leases leases, Supplier<ResponseHeader> headers) {
+    public LeaseService(LeaseRequests leases, Supplier<ResponseHeader> headers) {
         this.leases = leases;
 
         this.headers = headers;
@@ -43,24 +45,24 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
-        Answers.send(leases.grant(request, Authentication.caller()), observer);
+        Responses.send(leases.grant(request, Authentication.caller()), observer);
     }
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
-        Answers.send(leases.revoke(request, Authentication.caller()), observer);
+        Responses.send(leases.revoke(request, Authentication.caller()), observer);
     }
 
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
         var caller = Authentication.caller();
-        Answers.build(room -> leases.timeToLive(request, caller, room), observer);
+        Responses.build(room -> leases.timeToLive(request, caller, room), observer);
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
         var caller = Authentication.caller();
-        Answers.build(room -> leases.all(caller, room), observer);
+        Responses.build(room -> leases.all(caller, room), observer);
     }
 
     @Override
@@ -100,7 +102,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 if (failure == null) {
                     answer(header, request.getID(), ttl);
                 } else {
-                    fail(Answers.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
+                    fail(Responses.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
                 }
             });
         }

@@ -9,18 +9,20 @@ import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
 import io.raftkv.client.proto.v3lockpb.UnlockRequest;
 import io.raftkv.client.proto.v3lockpb.UnlockResponse;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.lock.Waiting;
+import io.raftkv.server.lock.Waiters;
 import io.raftkv.server.rights.Caller;
 
 /** etcd's Lock service. */
 public final class LockService extends LockGrpc.LockImplBase {
-    private final Waiting waiting;
+    private final Waiters waiting;
     private final ReplicatedStore store;
     private final ResponseHeaders headers;
 
     /** Serves the locks of this member's cluster. */
-    public LockService(Waiting waiting, ReplicatedStore store, ResponseHeaders headers) {
+    public LockService(Waiters waiting, ReplicatedStore store, ResponseHeaders headers) {
         this.waiting = waiting;
         this.store = store.as(Caller.ANONYMOUS);
         this.headers = headers;
@@ -30,7 +32,7 @@ public final class LockService extends LockGrpc.LockImplBase {
     public void lock(LockRequest request, StreamObserver<LockResponse> observer) {
         var turn = waiting.as(Authentication.caller()).begin(request.getName(), request.getLease(), ByteString.EMPTY);
         ((ServerCallStreamObserver<?>) observer).setOnCancelHandler(turn::giveUp);
-        Answers.send(
+        Responses.send(
                 turn.outcome(),
                 won -> LockResponse.newBuilder()
                         .setHeader(headers.at(won.revision()))
@@ -41,7 +43,7 @@ public final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> observer) {
-        Answers.send(
+        Responses.send(
                 Authentication.as(store)
                         .deleteRange(DeleteRangeRequest.newBuilder()
                                 .setKey(request.getKey())

@@ -23,11 +23,13 @@ import io.raftkv.client.proto.etcdserverpb.StatusRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusResponse;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.WholeLog;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.Handover;
+import io.raftkv.server.members.LeaderTransfer;
 import io.raftkv.server.observe.Health;
 import io.raftkv.server.observe.Version;
 import io.raftkv.server.state.FrozenStore;
@@ -72,7 +74,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-        Answers.send(replicated.readNow(this::status), observer);
+        Responses.send(replicated.readNow(this::status), observer);
     }
 
     private StatusResponse status() {
@@ -114,17 +116,17 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
-        Answers.send(alarms.request(request, Authentication.caller()), observer);
+        Responses.send(alarms.request(request, Authentication.caller()), observer);
     }
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> observer) {
-        Answers.send(replicated.hashOfEverything(), observer);
+        Responses.send(replicated.hashOfEverything(), observer);
     }
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> observer) {
-        Answers.send(
+        Responses.send(
                 replicated.hash(request.getRevision()),
                 hash -> HashKVResponse.newBuilder()
                         .setHeader(request.getRevision() <= 0 ? store.header(hash.revision()) : store.header())
@@ -180,7 +182,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /** Merges the store's files. Needs no quorum. */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
-        Answers.send(
+        Responses.send(
                 replicated.reclaim(),
                 reclaimed -> DefragmentResponse.newBuilder()
                         .setHeader(store.header())
@@ -190,8 +192,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> observer) {
-        Answers.send(
-                Handover.moveLeader(node, request.getTargetID()),
+        Responses.send(
+                LeaderTransfer.moveLeader(node, request.getTargetID()),
                 moved -> MoveLeaderResponse.newBuilder()
                         .setHeader(store.header())
                         .build(),

@@ -4,13 +4,14 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.raftkv.OkToStopRequest;
 import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.keyspace.KeyspaceAdmin;
 import io.raftkv.server.keyspace.ReplicaSurvey;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.ClusterIdentity;
-import io.raftkv.server.members.Enlistment;
-import io.raftkv.server.members.Member;
+import io.raftkv.server.members.ClusterMember;
 import io.raftkv.server.members.MemberDirectory;
+import io.raftkv.server.members.MemberIdAllocator;
 import io.raftkv.server.members.Roster;
 import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.proto.ClockAnswer;
@@ -55,7 +56,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     private static final int CONFIRMATION_MILLIS = 500;
 
     /** The parts that are needed to answer requests. */
-    private record Parts(Supplier<RaftStatus> status, MemberDirectory directory, Enlistment enlistment) {}
+    private record Parts(Supplier<RaftStatus> status, MemberDirectory directory, MemberIdAllocator enlistment) {}
 
     /** A replica whose keys can be compared with those of others. */
     private record Hashed(long memberId, LongFunction<CompletableFuture<KvHash>> hash) {}
@@ -106,7 +107,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     public void open(
             Supplier<RaftStatus> status,
             MemberDirectory directory,
-            Enlistment enlistment,
+            MemberIdAllocator enlistment,
             LongFunction<CompletableFuture<KvHash>> hash) {
         hashes.put(identity.clusterId(), new Hashed(identity.memberId(), hash));
         parts = new Parts(status, directory, enlistment);
@@ -135,7 +136,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
             refuse(observer);
             return;
         }
-        Answers.send(
+        Responses.send(
                 open.survey().ask(List.of(identity.memberId()), request.getConfirm()),
                 states -> {
                     var answer = ReplicasAnswer.newBuilder()
@@ -160,7 +161,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
         var question = OkToStopRequest.newBuilder()
                 .setMachine(Long.toHexString(request.getMemberId()))
                 .setRestart(true);
-        Answers.send(
+        Responses.send(
                 open.admin().okToStop(question.build()),
                 answer -> OkToRestartAnswer.newBuilder()
                         .addAllObstacles(answer.getObstaclesList())
@@ -186,7 +187,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
         }
         // If this server has never stored anything, its answers are those of a founder.
         boolean founding = open.status().get().lastLogIndex() == identity.firstLastIndex();
-        Answers.send(
+        Responses.send(
                 request.getConfirmed() ? confirmed(open) : own(open),
                 known -> MembersAnswer.newBuilder()
                         .setClusterId(identity.clusterId())
@@ -253,7 +254,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
             refuse(observer);
             return;
         }
-        Answers.send(
+        Responses.send(
                 open.dismiss(request, all.admin()::vacate),
                 isRemoved ->
                         DismissAnswer.newBuilder().setIsDraining(!isRemoved).build(),
@@ -273,7 +274,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                     .asRuntimeException());
             return;
         }
-        Answers.send(
+        Responses.send(
                 hashed.hash().apply(request.getRevision()),
                 hash -> PeerHashAnswer.newBuilder()
                         .setMemberId(hashed.memberId())
@@ -295,14 +296,14 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     }
 
     private void enlist(
-            Function<Enlistment, CompletableFuture<Enlistment.Answer>> question,
+            Function<MemberIdAllocator, CompletableFuture<MemberIdAllocator.Answer>> question,
             StreamObserver<NewcomerAnswer> observer) {
         var open = parts;
         if (open == null) {
             refuse(observer);
             return;
         }
-        Answers.send(
+        Responses.send(
                 question.apply(open.enlistment()),
                 enlisted -> NewcomerAnswer.newBuilder()
                         .setOutcome(enlisted.outcome())
@@ -318,7 +319,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
         return roster.members().stream().map(member -> print(member, roster)).toList();
     }
 
-    private static PeerMember print(Member member, Roster roster) {
+    private static PeerMember print(ClusterMember member, Roster roster) {
         return PeerMember.newBuilder()
                 .setId(member.id())
                 .setName(member.name())

@@ -4,6 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeStreamResponse;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.kv.RangeParts;
 
@@ -42,7 +43,7 @@ final class RangeStream {
         }
         var unused = memory.build(parts::next).whenComplete((part, failure) -> {
             if (failure != null) {
-                call.onError(Answers.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
+                call.onError(Responses.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
             } else {
                 send(part);
             }

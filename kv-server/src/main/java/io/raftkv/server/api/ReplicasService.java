@@ -14,7 +14,8 @@ import io.raftkv.client.proto.etcdserverpb.MemberRemoveResponse;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateRequest;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateResponse;
 import io.raftkv.raft.host.RaftHost;
-import io.raftkv.server.members.Member;
+import io.raftkv.server.api.admission.Responses;
+import io.raftkv.server.members.ClusterMember;
 import io.raftkv.server.members.MemberDirectory;
 import io.raftkv.server.members.Roster;
 import io.raftkv.server.state.MvccStore;
@@ -47,7 +48,7 @@ public final class ReplicasService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
         var roster = request.getLinearizable() ? replicas.latest() : replicas.known();
-        Answers.send(roster.thenCombine(machines.known(), this::list), observer);
+        Responses.send(roster.thenCombine(machines.known(), this::list), observer);
     }
 
     private MemberListResponse list(Roster ofKeyspace, Roster ofCluster) {
@@ -56,7 +57,7 @@ public final class ReplicasService extends ClusterGrpc.ClusterImplBase {
         var response = MemberListResponse.newBuilder().setHeader(store.header());
         for (var replica : ofKeyspace.members()) {
             var machine = byAddress.get(replica.peerUrls());
-            response.addMembers(ClusterService.print(new Member(
+            response.addMembers(ClusterService.print(new ClusterMember(
                     replica.id(),
                     machine == null ? replica.name() : machine.name(),
                     machine == null ? List.of() : machine.peerUrls(),

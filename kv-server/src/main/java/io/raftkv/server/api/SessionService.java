@@ -1,25 +1,25 @@
 package io.raftkv.server.api;
 
-import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
 import io.raftkv.client.proto.raftkv.OpenSessionResponse;
 import io.raftkv.client.proto.raftkv.SessionGrpc;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SessionTicket;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.OpenSession;
-import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,16 +33,11 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
             Metadata.Key.of("raftkv-session", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<@Nullable WriteOfSession> CURRENT = Context.key("raftkv-session");
 
-    private final CommonLevel level;
+    private final ClusterVersion level;
     private final RandomGenerator random;
 
-    /** Serves the sessions of this member's cluster. */
-    public SessionService(CommonLevel level) {
-        this(level, new SecureRandom());
-    }
-
-    /** The same with a source for the ids of sessions, which must be thread-safe. */
-    public SessionService(CommonLevel level, RandomGenerator random) {
+    /** Serves the sessions of this member's cluster, with ids from a thread-safe source. */
+    public SessionService(ClusterVersion level, RandomGenerator random) {
         this.random = random;
         this.level = level;
     }
@@ -53,7 +48,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
         var entry = InternalRequest.newBuilder()
                 .setOpenSession(OpenSession.newBuilder().setId(random.nextLong()))
                 .build();
-        Answers.send(
+        Responses.send(
                 onceKnown(() -> level.proposeAs(caller, entry, OpenSession.class)),
                 opened -> OpenSessionResponse.newBuilder().setId(opened.getId()).build(),
                 observer);
@@ -61,7 +56,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
 
     /** Makes a request only if all members support sessions. */
     private <T> CompletableFuture<T> onceKnown(Supplier<CompletableFuture<T>> request) {
-        return level.ifReached(CommonLevel.SESSIONS, KvError.SESSIONS_NOT_READY, request);
+        return level.ifReached(ClusterVersion.SESSIONS, KvError.SESSIONS_NOT_READY, request);
     }
 
     /**
@@ -85,9 +80,9 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
         return current == null ? write.apply(store) : current.run(store, write);
     }
 
-    /** The same service, with support for writes in sessions. */
-    public BindableService recognizedBy(BindableService service) {
-        return () -> ServerInterceptors.intercept(service, new Recognition());
+    /** Reads the header with which a write names its session. */
+    public ServerInterceptor tickets() {
+        return new Recognition();
     }
 
     private final class Recognition implements ServerInterceptor {
@@ -95,7 +90,8 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             String header = headers.get(HEADER);
-            if (header == null) {
+            if (header == null
+                    || !KVGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
                 return next.startCall(call, headers);
             }
             try {
@@ -103,7 +99,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
                         .withValue(CURRENT, new WriteOfSession(SessionService.this, SessionTicket.parse(header)));
                 return Contexts.interceptCall(context, call, headers, next);
             } catch (IllegalArgumentException malformed) {
-                return Answers.refuse(
+                return Responses.refuse(
                         call, Status.INVALID_ARGUMENT.withDescription("raftkv-session: " + malformed.getMessage()));
             }
         }

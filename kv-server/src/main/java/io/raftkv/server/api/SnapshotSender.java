@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.SnapshotResponse;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.WholeLog;
@@ -114,7 +115,7 @@ final class SnapshotSender {
                     }
                 }))
                 .exceptionally(failure -> {
-                    call.onError(Answers.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
+                    call.onError(Responses.statusOf(RaftNode.causeOf(failure)).asRuntimeException());
                     return null;
                 });
     }
@@ -156,7 +157,7 @@ final class SnapshotSender {
 
     private void fail(ServerCallStreamObserver<SnapshotResponse> call, Exception cause) {
         failed.increment();
-        call.onError(Answers.statusOf(cause).asRuntimeException());
+        call.onError(Responses.statusOf(cause).asRuntimeException());
     }
 
     private void write(MvccStore source, SnapshotStream stream, ResponseMemory memory) throws KvException, IOException {

@@ -12,6 +12,8 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.etcdserverpb.WatchGrpc;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.EncodedMessage;
 import io.raftkv.server.api.flow.ResponseMemory;
 import io.raftkv.server.watch.Subscriber;
 import io.raftkv.server.watch.WatchStream;

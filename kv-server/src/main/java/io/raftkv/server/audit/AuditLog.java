@@ -96,7 +96,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** Records a call, if the settings select it. */
-    public void record(Call call) {
+    public void record(AuditedCall call) {
         if (!covers(call.method()) || (onlyReads(call.request()) && !namesItself(call.method()))) {
             return;
         }

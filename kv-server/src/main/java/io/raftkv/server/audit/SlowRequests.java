@@ -78,7 +78,7 @@ public final class SlowRequests {
     }
 
     /** Counts and logs a call if it was slow, given the nanoseconds of its stages. */
-    public void check(Call call, Map<Stage, Long> stages) {
+    public void check(AuditedCall call, Map<Stage, Long> stages) {
         long total = stages.values().stream().mapToLong(Long::longValue).sum();
         boolean isSlow = total > maxNanos
                 || (OF_KEYS.contains(call.method()) && stages.getOrDefault(Stage.APPLYING, 0L) > maxApplyNanos);
@@ -107,7 +107,7 @@ public final class SlowRequests {
         return before;
     }
 
-    private static void log(Call call, long total, Stage longest, Map<Stage, Long> stages, long omittedBefore) {
+    private static void log(AuditedCall call, long total, Stage longest, Map<Stage, Long> stages, long omittedBefore) {
         var client = new JsonObject();
         Summary.copyClient(call.client(), client);
         LOG.warn(

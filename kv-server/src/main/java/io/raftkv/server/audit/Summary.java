@@ -13,7 +13,7 @@ import io.raftkv.client.proto.etcdserverpb.ResponseOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.server.mvcc.Interval;
-import io.raftkv.server.observe.Client;
+import io.raftkv.server.observe.ClientIdentity;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -65,7 +65,7 @@ final class Summary {
     private final List<Interval> intervals = new ArrayList<>();
     private int omitted;
 
-    Summary(Call call) {
+    Summary(AuditedCall call) {
         if (call.request() instanceof TxnRequest txn) {
             var operations = new JsonArray();
             addOperations(txn, call.response() instanceof TxnResponse response ? response : null, operations);
@@ -195,7 +195,7 @@ final class Summary {
     }
 
     /** Adds who has made a call. */
-    static void copyClient(Client client, JsonObject target) {
+    static void copyClient(ClientIdentity client, JsonObject target) {
         if (!client.keyspace().isEmpty()) {
             target.addProperty("keyspace", client.keyspace());
         }

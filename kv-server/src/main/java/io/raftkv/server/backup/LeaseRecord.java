@@ -4,7 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.raftkv.server.bbolt.DamagedFileException;
-import io.raftkv.server.mvcc.Lease;
+import io.raftkv.server.mvcc.StoredLease;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 
@@ -16,7 +16,7 @@ public final class LeaseRecord {
 
     private LeaseRecord() {}
 
-    static byte[] encode(Lease lease) throws IOException {
+    static byte[] encode(StoredLease lease) throws IOException {
         var bytes = new ByteArrayOutputStream();
         var output = CodedOutputStream.newInstance(bytes);
         output.writeInt64(ID, lease.id());
@@ -33,7 +33,7 @@ public final class LeaseRecord {
      *
      * @param renewedAt the index of the log entry that counts as its last renewal
      */
-    public static Lease decode(byte[] record, long renewedAt) throws DamagedFileException {
+    public static StoredLease decode(byte[] record, long renewedAt) throws DamagedFileException {
         long id = 0;
         long ttl = 0;
         long remaining = 0;
@@ -54,6 +54,6 @@ public final class LeaseRecord {
             throw new DamagedFileException("lease " + Long.toHexString(id) + " has a TTL of " + ttl + " s, of which "
                     + remaining + " are left");
         }
-        return new Lease(id, ttl, renewedAt, remaining);
+        return new StoredLease(id, ttl, renewedAt, remaining);
     }
 }

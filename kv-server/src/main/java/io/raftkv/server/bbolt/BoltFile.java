@@ -72,13 +72,13 @@ public final class BoltFile {
 
     private byte[] meta(int page) {
         var bytes = new byte[PAGE_BYTES];
-        var meta = Format.wrap(bytes)
+        var meta = BoltFormat.wrap(bytes)
                 .putLong(page)
-                .putShort((short) Format.META)
+                .putShort((short) BoltFormat.META)
                 .putShort((short) 0)
                 .putInt(0)
-                .putInt(Format.MAGIC)
-                .putInt(Format.VERSION)
+                .putInt(BoltFormat.MAGIC)
+                .putInt(BoltFormat.VERSION)
                 .putInt(PAGE_BYTES)
                 .putInt(0)
                 .putLong(root)
@@ -86,7 +86,7 @@ public final class BoltFile {
                 .putLong(META_PAGES) // the free list follows
                 .putLong(pages)
                 .putLong(page); // the transaction
-        meta.putLong(Format.checksum(meta));
+        meta.putLong(BoltFormat.checksum(meta));
         return bytes;
     }
 }

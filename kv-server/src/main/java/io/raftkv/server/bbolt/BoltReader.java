@@ -66,10 +66,10 @@ public final class BoltReader {
         }
         read.clear();
         var walk = new Walk("bucket " + bucket, false, visitor);
-        if (value.length < Format.BUCKET_BYTES) {
+        if (value.length < BoltFormat.BUCKET_BYTES) {
             throw new DamagedFileException("bucket " + bucket + " is damaged");
         }
-        long root = Format.wrap(value).getLong(0);
+        long root = BoltFormat.wrap(value).getLong(0);
         if (root == 0) {
             walk.page(PageReader.inline(bucket, value), 0);
         } else {

@@ -19,6 +19,6 @@ record Element(byte[] key, int flags, long child, int valueBytes, byte @Nullable
 
     /** The bytes that this element needs in its page. */
     long sizeInBytes() {
-        return (long) Format.ELEMENT_BYTES + key.length + valueBytes;
+        return (long) BoltFormat.ELEMENT_BYTES + key.length + valueBytes;
     }
 }

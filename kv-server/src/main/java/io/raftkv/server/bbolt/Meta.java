@@ -15,7 +15,7 @@ record Meta(int pageBytes, long root, long pages, long transaction) {
     private static final int MIN_PAGE_BYTES = 512;
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
-    private static final int MAGIC_AT = Format.HEADER_BYTES;
+    private static final int MAGIC_AT = BoltFormat.HEADER_BYTES;
     private static final int VERSION_AT = MAGIC_AT + 4;
     private static final int PAGE_SIZE_AT = MAGIC_AT + 8;
     private static final int ROOT_AT = MAGIC_AT + 16;
@@ -44,19 +44,19 @@ record Meta(int pageBytes, long root, long pages, long transaction) {
     }
 
     private static @Nullable Meta readAt(FileChannel file, long position, long length) throws IOException {
-        if (position + Format.HEADER_BYTES + Format.META_BYTES > length) {
+        if (position + BoltFormat.HEADER_BYTES + BoltFormat.META_BYTES > length) {
             return null;
         }
-        var bytes = new byte[Format.HEADER_BYTES + Format.META_BYTES];
+        var bytes = new byte[BoltFormat.HEADER_BYTES + BoltFormat.META_BYTES];
         PageReader.readFully(file, position, bytes);
-        return parse(Format.wrap(bytes));
+        return parse(BoltFormat.wrap(bytes));
     }
 
     private static @Nullable Meta parse(ByteBuffer page) {
         int pageBytes = page.getInt(PAGE_SIZE_AT);
-        boolean isValid = page.getInt(MAGIC_AT) == Format.MAGIC
-                && page.getInt(VERSION_AT) == Format.VERSION
-                && page.getLong(CHECKSUM_AT) == Format.checksum(page)
+        boolean isValid = page.getInt(MAGIC_AT) == BoltFormat.MAGIC
+                && page.getInt(VERSION_AT) == BoltFormat.VERSION
+                && page.getLong(CHECKSUM_AT) == BoltFormat.checksum(page)
                 && Integer.bitCount(pageBytes) == 1
                 && pageBytes >= MIN_PAGE_BYTES
                 && pageBytes <= MAX_PAGE_BYTES;

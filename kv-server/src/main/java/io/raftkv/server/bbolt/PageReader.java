@@ -26,8 +26,8 @@ final class PageReader {
         this.size = size;
         this.file = file;
         this.position = position;
-        this.numbers = Format.wrap(beginning);
-        if (beginning.length < Format.HEADER_BYTES) {
+        this.numbers = BoltFormat.wrap(beginning);
+        if (beginning.length < BoltFormat.HEADER_BYTES) {
             throw damaged("it is too short");
         }
     }
@@ -37,7 +37,7 @@ final class PageReader {
         long position = id * meta.pageBytes();
         var beginning = new byte[meta.pageBytes()];
         readFully(file, position, beginning);
-        long overflow = Integer.toUnsignedLong(Format.wrap(beginning).getInt(12));
+        long overflow = Integer.toUnsignedLong(BoltFormat.wrap(beginning).getInt(12));
         var page = new PageReader("page " + id, beginning, (overflow + 1) * meta.pageBytes(), file, position);
         if (page.numbers.getLong(0) != id) {
             throw page.damaged("it has the number " + Long.toUnsignedString(page.numbers.getLong(0)));
@@ -50,7 +50,7 @@ final class PageReader {
 
     /** The page inside the value of a small bucket. */
     static PageReader inline(String bucket, byte[] value) throws DamagedFileException {
-        byte[] page = Arrays.copyOfRange(value, Format.BUCKET_BYTES, value.length);
+        byte[] page = Arrays.copyOfRange(value, BoltFormat.BUCKET_BYTES, value.length);
         return new PageReader("the page of bucket " + bucket, page, page.length, null, 0);
     }
 
@@ -61,10 +61,10 @@ final class PageReader {
 
     boolean isBranch() throws DamagedFileException {
         int type = numbers.getShort(8);
-        if (type != Format.BRANCH && type != Format.LEAF) {
+        if (type != BoltFormat.BRANCH && type != BoltFormat.LEAF) {
             throw damaged("it has type " + type + ", and is not part of a tree");
         }
-        return type == Format.BRANCH;
+        return type == BoltFormat.BRANCH;
     }
 
     int count() throws DamagedFileException {
@@ -80,7 +80,7 @@ final class PageReader {
     }
 
     boolean isBucket(int element) throws IOException {
-        return (element(element).getInt(0) & Format.IS_BUCKET) != 0;
+        return (element(element).getInt(0) & BoltFormat.IS_BUCKET) != 0;
     }
 
     /** The key of a leaf element. */
@@ -109,11 +109,11 @@ final class PageReader {
     }
 
     private ByteBuffer element(int element) throws IOException {
-        return Format.wrap(bytes(elementAt(element), Format.ELEMENT_BYTES));
+        return BoltFormat.wrap(bytes(elementAt(element), BoltFormat.ELEMENT_BYTES));
     }
 
     private static long elementAt(int element) {
-        return Format.HEADER_BYTES + (long) element * Format.ELEMENT_BYTES;
+        return BoltFormat.HEADER_BYTES + (long) element * BoltFormat.ELEMENT_BYTES;
     }
 
     private byte[] bytes(long at, int length) throws IOException {

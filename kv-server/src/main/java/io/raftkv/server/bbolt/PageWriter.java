@@ -27,13 +27,13 @@ final class PageWriter {
 
     /** Writes a free list without any free pages. */
     void writeFreeList() throws IOException {
-        write(Format.FREE_LIST, List.of());
+        write(BoltFormat.FREE_LIST, List.of());
     }
 
     /** Writes a page with these elements, and returns its id. */
     long write(int type, List<Element> elements) throws IOException {
         long id = next;
-        long size = Format.HEADER_BYTES
+        long size = BoltFormat.HEADER_BYTES
                 + elements.stream().mapToLong(Element::sizeInBytes).sum();
         long pages = Math.ceilDiv(size, BoltFile.PAGE_BYTES);
         next += pages;
@@ -58,8 +58,8 @@ final class PageWriter {
 
     /** The header of a page, and the fields of its elements. */
     private static byte[] table(long id, int type, long pages, List<Element> elements) {
-        var bytes = new byte[Format.HEADER_BYTES + elements.size() * Format.ELEMENT_BYTES];
-        var table = Format.wrap(bytes)
+        var bytes = new byte[BoltFormat.HEADER_BYTES + elements.size() * BoltFormat.ELEMENT_BYTES];
+        var table = BoltFormat.wrap(bytes)
                 .putLong(id)
                 .putShort((short) type)
                 .putShort((short) elements.size())
@@ -67,7 +67,7 @@ final class PageWriter {
         int at = bytes.length;
         for (var element : elements) {
             int position = at - table.position();
-            if (type == Format.BRANCH) {
+            if (type == BoltFormat.BRANCH) {
                 table.putInt(position).putInt(element.key().length).putLong(element.child());
             } else {
                 table.putInt(element.flags())

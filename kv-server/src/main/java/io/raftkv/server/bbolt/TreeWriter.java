@@ -26,7 +26,7 @@ final class TreeWriter {
 
     TreeWriter(PageWriter pages) {
         this.pages = pages;
-        this.leaves = new Level(Format.LEAF);
+        this.leaves = new Level(BoltFormat.LEAF);
     }
 
     /** Adds an entry, whose key must be greater than the one before. */
@@ -40,9 +40,9 @@ final class TreeWriter {
 
     /** Adds a bucket with this root page. */
     void addBucket(String name, long root) throws IOException {
-        var bucket = new byte[Format.BUCKET_BYTES];
-        Format.wrap(bucket).putLong(root);
-        add(new Element(name.getBytes(StandardCharsets.US_ASCII), Format.IS_BUCKET, 0, bucket.length, bucket));
+        var bucket = new byte[BoltFormat.BUCKET_BYTES];
+        BoltFormat.wrap(bucket).putLong(root);
+        add(new Element(name.getBytes(StandardCharsets.US_ASCII), BoltFormat.IS_BUCKET, 0, bucket.length, bucket));
     }
 
     private void add(Element element) throws IOException {
@@ -63,7 +63,7 @@ final class TreeWriter {
         private final int type;
         private List<Element> complete = List.of();
         private List<Element> current = new ArrayList<>();
-        private long currentBytes = Format.HEADER_BYTES;
+        private long currentBytes = BoltFormat.HEADER_BYTES;
         private @Nullable Level parent;
 
         Level(int type) {
@@ -71,14 +71,14 @@ final class TreeWriter {
         }
 
         void add(Element element) throws IOException {
-            int min = type == Format.LEAF ? 1 : MIN_BRANCH_ELEMENTS;
+            int min = type == BoltFormat.LEAF ? 1 : MIN_BRANCH_ELEMENTS;
             boolean isFull =
                     currentBytes + element.sizeInBytes() > BoltFile.PAGE_BYTES || current.size() == MAX_ELEMENTS;
             if (isFull && current.size() >= min) {
                 write(complete);
                 complete = current;
                 current = new ArrayList<>();
-                currentBytes = Format.HEADER_BYTES;
+                currentBytes = BoltFormat.HEADER_BYTES;
             }
             current.add(element);
             currentBytes += element.sizeInBytes();
@@ -88,7 +88,7 @@ final class TreeWriter {
             if (!elements.isEmpty()) {
                 var above = parent;
                 if (above == null) {
-                    above = new Level(Format.BRANCH);
+                    above = new Level(BoltFormat.BRANCH);
                     parent = above;
                 }
                 above.add(Element.branch(elements.getFirst().key(), pages.write(type, elements)));
@@ -99,7 +99,7 @@ final class TreeWriter {
             if (complete.isEmpty() && parent == null) {
                 return pages.write(type, current);
             }
-            if (type == Format.BRANCH && current.size() == 1) {
+            if (type == BoltFormat.BRANCH && current.size() == 1) {
                 current.addFirst(complete.removeLast());
             }
             write(complete);

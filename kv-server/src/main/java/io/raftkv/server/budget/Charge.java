@@ -20,7 +20,7 @@ public final class Charge implements AutoCloseable {
     private static final long NEVER = Long.MIN_VALUE;
 
     private final MemoryBudget budget;
-    private final Account account;
+    private final MemoryAccount account;
 
     /** Since when the server waits for the client to send the rest of a request, and to read a response. */
     private volatile long receivingSince = NEVER;
@@ -33,13 +33,13 @@ public final class Charge implements AutoCloseable {
     private long queued;
     private boolean isClosed;
 
-    Charge(MemoryBudget budget, Account account) {
+    Charge(MemoryBudget budget, MemoryAccount account) {
         this.budget = budget;
         this.account = account;
     }
 
     /** The account of the call's connection. */
-    public Account account() {
+    public MemoryAccount account() {
         return account;
     }
 
@@ -105,7 +105,7 @@ public final class Charge implements AutoCloseable {
             var answer = new CompletableFuture<Boolean>();
             awaited.removeIf(CompletableFuture::isDone);
             awaited.add(answer);
-            account.await(new Account.Waiter(this, bytes, budget.now(), timeout.toNanos(), answer));
+            account.await(new MemoryAccount.Waiter(this, bytes, budget.now(), timeout.toNanos(), answer));
             return answer;
         }
     }

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.binder.BaseUnits;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -64,10 +65,10 @@ public final class MemoryBudget implements AutoCloseable {
 
     private final long limit;
     private final EventExecutor timer;
-    private final Set<Account> accounts = new LinkedHashSet<>();
+    private final Set<MemoryAccount> accounts = new LinkedHashSet<>();
 
     /** The accounts with waiting calls. The first one is served next. */
-    private final Set<Account> waiting = new LinkedHashSet<>();
+    private final Set<MemoryAccount> waiting = new LinkedHashSet<>();
 
     private final LongAdder evictions = new LongAdder();
     private long granted;
@@ -84,6 +85,11 @@ public final class MemoryBudget implements AutoCloseable {
     public MemoryBudget(long limitBytes, EventExecutor timer) {
         this.limit = limitBytes;
         this.timer = timer;
+    }
+
+    /** A budget that never refuses and never waits, for calls that come through no port, as in a simulation. */
+    public static MemoryBudget unlimited() {
+        return new MemoryBudget(Long.MAX_VALUE / 4, ImmediateEventExecutor.INSTANCE);
     }
 
     /** The budget that fits the memory of this JVM. It has a thread, which starts when a call has to wait. */
@@ -135,7 +141,7 @@ public final class MemoryBudget implements AutoCloseable {
      * @param patience how long it may make no progress while memory is short
      * @param disconnect must end all calls of the connection and drop their unsent responses, without blocking
      */
-    public Account open(String client, Duration patience, Runnable disconnect) {
+    public MemoryAccount open(String client, Duration patience, Runnable disconnect) {
         return open(client, patience, disconnect, Runnable::run);
     }
 
@@ -144,8 +150,8 @@ public final class MemoryBudget implements AutoCloseable {
      *
      * @param whenCaughtUp runs a task after that thread has done the work which is due for the connection
      */
-    public Account open(String client, Duration patience, Runnable disconnect, Executor whenCaughtUp) {
-        return new Account(this, client, patience, disconnect, whenCaughtUp);
+    public MemoryAccount open(String client, Duration patience, Runnable disconnect, Executor whenCaughtUp) {
+        return new MemoryAccount(this, client, patience, disconnect, whenCaughtUp);
     }
 
     /** The size of the largest response, in bytes. */
@@ -195,7 +201,7 @@ public final class MemoryBudget implements AutoCloseable {
      *
      * @param besides what it has been granted for other calls
      */
-    boolean mayGrant(Account account, long bytes, long besides) {
+    boolean mayGrant(MemoryAccount account, long bytes, long besides) {
         if (account.granted() + bytes <= MODEST_BYTES) {
             return bytes <= ungranted();
         }
@@ -212,7 +218,7 @@ public final class MemoryBudget implements AutoCloseable {
      * Whether an account may keep what it has queued. One that is not modest may have twice what is left of seven
      * sixteenths of the budget. So a single one gets two thirds of that part, and all together never fill it.
      */
-    boolean mayQueue(Account account) {
+    boolean mayQueue(MemoryAccount account) {
         return account.queued() <= MODEST_QUEUE_BYTES
                 ? queued <= limit / 8 * 5
                 : account.queued() <= 2 * (limit / 2 - limit / RESERVE_FRACTION - queued);
@@ -238,7 +244,7 @@ public final class MemoryBudget implements AutoCloseable {
         }
     }
 
-    void enlist(Account account, boolean hasCalls) {
+    void enlist(MemoryAccount account, boolean hasCalls) {
         if (hasCalls) {
             accounts.add(account);
         } else {
@@ -246,7 +252,7 @@ public final class MemoryBudget implements AutoCloseable {
         }
     }
 
-    void await(Account account) {
+    void await(MemoryAccount account) {
         waiting.add(account);
         watch();
     }
@@ -313,13 +319,13 @@ public final class MemoryBudget implements AutoCloseable {
      * A stalled connection is closed if its own calls wait for memory, because they would wait forever. Others are
      * closed only while memory is short: those first that hold most for longest, until an eighth is freed.
      */
-    private List<Account> victims(long now) {
-        record Stalled(Account account, long bytes, double byteNanos) {}
+    private List<MemoryAccount> victims(long now) {
+        record Stalled(MemoryAccount account, long bytes, double byteNanos) {}
         var stalled = new ArrayList<Stalled>();
         // A busy event loop needs some time to close a connection.
         long returning = accounts.stream()
-                .filter(Account::isEvicted)
-                .mapToLong(Account::held)
+                .filter(MemoryAccount::isEvicted)
+                .mapToLong(MemoryAccount::held)
                 .sum();
         boolean isUrgent = isOverdrawnBy(returning);
         for (var account : accounts) {
@@ -332,7 +338,7 @@ public final class MemoryBudget implements AutoCloseable {
         stalled.sort(Comparator.comparingDouble(Stalled::byteNanos).reversed());
         long wanted = isShort() ? limit / 8 : 0;
         boolean isNearlyFull = free() < limit / RESERVE_FRACTION;
-        var victims = new ArrayList<Account>();
+        var victims = new ArrayList<MemoryAccount>();
         for (var each : stalled) {
             if (each.account().isHeldBack() || (wanted > 0 && (isNearlyFull || each.bytes() > MODEST_BYTES))) {
                 victims.add(each.account());
@@ -344,7 +350,7 @@ public final class MemoryBudget implements AutoCloseable {
 
     /** Not if a connection merely waits because it has its share already. */
     private boolean isShort() {
-        return hasRefused || granted > limit / 2 || waiting.stream().anyMatch(Account::waitsForOthers);
+        return hasRefused || granted > limit / 2 || waiting.stream().anyMatch(MemoryAccount::waitsForOthers);
     }
 
     /** Bytes that could not be refused have exceeded the budget by far, so there is no time for patience. */

@@ -11,7 +11,7 @@ import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,7 +43,7 @@ public final class CatalogRecords {
     }
 
     /** Writes what differs between the stored catalog and the next one. */
-    public static void replace(Transaction transaction, Catalog stored, Catalog next) {
+    public static void replace(StoreTransaction transaction, Catalog stored, Catalog next) {
         if (next.lastId() != stored.lastId()) {
             transaction.put(Space.META, LAST_ID, BigEndian.of(next.lastId()));
         }
@@ -53,7 +53,7 @@ public final class CatalogRecords {
     }
 
     private static <T> void replace(
-            Transaction transaction,
+            StoreTransaction transaction,
             byte[] prefix,
             Map<Long, T> stored,
             Map<Long, T> next,

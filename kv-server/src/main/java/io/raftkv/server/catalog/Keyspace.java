@@ -157,4 +157,10 @@ public record Keyspace(
                 copiesAuth,
                 origin);
     }
+
+    /** The id by which clients know this keyspace. It differs from that of the cluster and of all its other keyspaces. */
+    public long clusterIdIn(long cluster) {
+        return cluster
+                ^ (group * 0x9e3779b97f4a7c15L); // any odd number would do, but another would change existing ids
+    }
 }

@@ -50,9 +50,7 @@ public record CommonSettings(ServerConfig config) {
                         "auth-token",
                         tokens instanceof TokenSettings.Jwt jwt ? "jwt,sign-method=" + jwt.method() : "simple"),
                 Map.entry("auth-token-ttl", tokens.ttl().toSeconds()),
-                Map.entry(
-                        "client-cert-auth",
-                        config.auth().commonNames() == ServerConfig.Auth.CommonNames.IDENTIFY_USERS));
+                Map.entry("client-cert-auth", config.auth().commonNames() == AuthSettings.CommonNames.IDENTIFY_USERS));
     }
 
     /** As a flag takes it, such as {@code 1h30m}. */

@@ -51,7 +51,7 @@ final class ServerFlags {
     private static final Flag INITIAL_CLUSTER_TOKEN = FLAGS.text(
             "--initial-cluster-token",
             "TOKEN",
-            ServerConfig.InitialCluster.DEFAULT_TOKEN,
+            InitialCluster.DEFAULT_TOKEN,
             "Distinguishes clusters with the same members.");
     private static final Flag REBUILD = FLAGS.text(
             "--rebuild-from-peers",
@@ -230,13 +230,13 @@ final class ServerFlags {
                 tls.peerSecurity(),
                 tls.clientSecurity(),
                 clientConnections(),
-                new ServerConfig.InitialCluster(
+                new InitialCluster(
                         members, values.text(INITIAL_CLUSTER_TOKEN), start(), values.isOn(FORCE_NEW_CLUSTER)),
-                new ServerConfig.Timers(
+                new ServerTimers(
                         Duration.ofMillis(values.intNumber(HEARTBEAT_INTERVAL)),
                         Duration.ofMillis(values.intNumber(ELECTION_TIMEOUT)),
                         values.duration(WATCH_PROGRESS_INTERVAL)),
-                new ServerConfig.Limits(
+                new RequestLimits(
                         values.intNumber(MAX_TXN_OPS),
                         values.intNumber(MAX_REQUEST_BYTES),
                         values.intNumber(MAX_LEARNERS),
@@ -257,13 +257,13 @@ final class ServerFlags {
                 KeyspaceFlags.settings(values));
     }
 
-    private ServerConfig.Auth auth() {
-        return new ServerConfig.Auth(
+    private AuthSettings auth() {
+        return new AuthSettings(
                 AuthTokenFlag.parse(values.text(AUTH_TOKEN), Duration.ofSeconds(values.longNumber(AUTH_TOKEN_TTL))),
                 values.intNumber(BCRYPT_COST),
                 values.isOn(TlsFlags.CLIENT_CERT_AUTH)
-                        ? ServerConfig.Auth.CommonNames.IDENTIFY_USERS
-                        : ServerConfig.Auth.CommonNames.IGNORED);
+                        ? AuthSettings.CommonNames.IDENTIFY_USERS
+                        : AuthSettings.CommonNames.IGNORED);
     }
 
     private ClientConnections clientConnections() {
@@ -283,12 +283,12 @@ final class ServerFlags {
                         values.intNumber(MAX_WATCHES_PER_CONNECTION)));
     }
 
-    private ServerConfig.Start start() {
+    private ClusterStart start() {
         var state = values.text(INITIAL_CLUSTER_STATE);
         var ofState = switch (state) {
-            case "new" -> ServerConfig.Start.NEW;
-            case "existing" -> ServerConfig.Start.EXISTING;
-            case "auto" -> ServerConfig.Start.AUTO;
+            case "new" -> ClusterStart.NEW;
+            case "existing" -> ClusterStart.EXISTING;
+            case "auto" -> ClusterStart.AUTO;
             default ->
                 throw new StartRefusedException(
                         "--initial-cluster-state '" + state + "': expected 'new', 'existing' or 'auto'");
@@ -296,9 +296,9 @@ final class ServerFlags {
         var damagedMember = values.textOrNull(REBUILD);
         var delay = values.duration(REBUILD_DELAY);
         if ("auto".equals(damagedMember)) {
-            return new ServerConfig.Start.RebuildingIfLost(ofState, delay);
+            return new ClusterStart.RebuildingIfLost(ofState, delay);
         }
-        return damagedMember == null ? ofState : new ServerConfig.Start.Rebuilding(memberId(damagedMember));
+        return damagedMember == null ? ofState : new ClusterStart.Rebuilding(memberId(damagedMember));
     }
 
     private static long memberId(String text) {

@@ -57,7 +57,7 @@ final class Controller implements LoopBody {
     /** The last basis on which there was nothing to do. */
     private @Nullable Basis finished;
 
-    private Set<Plan.Note> logged = Set.of();
+    private Set<PlacementPlan.Note> logged = Set.of();
     private long lastLook;
 
     /** Since when this machine has been leading and looking without a pause. */
@@ -172,9 +172,9 @@ final class Controller implements LoopBody {
         if (basis.equals(finished)) {
             return List.of();
         }
-        Plan plan = Planner.plan(
+        PlacementPlan plan = Planner.plan(
                 new Layout(seen, first.machineNames()), group -> !calmAt.containsKey(group), Planner.COPIES_AT_ONCE);
-        for (Plan.Note note : plan.notes()) {
+        for (PlacementPlan.Note note : plan.notes()) {
             if (!logged.contains(note)) {
                 LOG.info("placement of a keyspace: {} keyspace={}", note.text(), note.keyspace());
             }

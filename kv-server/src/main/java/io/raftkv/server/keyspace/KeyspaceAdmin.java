@@ -21,7 +21,7 @@ import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.catalog.Changes;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.catalog.Machine;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.CatalogAnswer;
@@ -53,7 +53,7 @@ public final class KeyspaceAdmin {
     private record Decision(CatalogChange change, List<String> steps) {}
 
     private final FirstKeyspace first;
-    private final CommonLevel level;
+    private final ClusterVersion level;
     private final Caller caller;
     private final ReplicaSurvey survey;
 
@@ -64,10 +64,10 @@ public final class KeyspaceAdmin {
 
     /** The same for a machine that can ask the others. */
     public KeyspaceAdmin(FirstKeyspace first, ReplicaSurvey survey) {
-        this(first, survey, new CommonLevel(first.node(), first.requests()), Caller.MEMBER);
+        this(first, survey, new ClusterVersion(first.node(), first.requests()), Caller.MEMBER);
     }
 
-    private KeyspaceAdmin(FirstKeyspace first, ReplicaSurvey survey, CommonLevel level, Caller caller) {
+    private KeyspaceAdmin(FirstKeyspace first, ReplicaSurvey survey, ClusterVersion level, Caller caller) {
         this.survey = survey;
         this.first = first;
         this.level = level;
@@ -91,7 +91,7 @@ public final class KeyspaceAdmin {
 
     /** Adds a keyspace that begins with the users and roles of the first one. */
     public CompletableFuture<KeyspacePlan> addWithAuth(SetKeyspaceRequest request) {
-        return level.hasReached(CommonLevel.ALL_CHECKED).thenCompose(all -> {
+        return level.hasReached(ClusterVersion.ALL_CHECKED).thenCompose(all -> {
             refuseIf(!all, "some members run a version that cannot copy users to a keyspace; upgrade them first");
             return add(request, /* copiesAuth= */ true);
         });
@@ -132,7 +132,7 @@ public final class KeyspaceAdmin {
 
     /** Changes the settings of a keyspace, or adds one with a rate. The controller then adds or removes replicas. */
     public CompletableFuture<KeyspacePlan> set(SetKeyspaceRequest request) {
-        return level.hasReached(CommonLevel.KEYSPACE_SETTINGS).thenCompose(all -> {
+        return level.hasReached(ClusterVersion.KEYSPACE_SETTINGS).thenCompose(all -> {
             refuseIf(!all, "some members run a version that cannot change or limit a keyspace; upgrade them first");
             return request.getAdd()
                     ? add(request, /* copiesAuth= */ false)
@@ -254,7 +254,7 @@ public final class KeyspaceAdmin {
     }
 
     private <T> CompletableFuture<T> ifAllCanRecover(Supplier<CompletableFuture<T>> request) {
-        return level.hasReached(CommonLevel.RECOVERY).thenCompose(all -> {
+        return level.hasReached(ClusterVersion.RECOVERY).thenCompose(all -> {
             refuseIf(!all, "some members run a version that cannot restore or shrink a keyspace; upgrade them first");
             return request.get();
         });
@@ -383,7 +383,7 @@ public final class KeyspaceAdmin {
     }
 
     private CompletableFuture<KeyspacePlan> decide(boolean isDryRun, Function<Layout, Decision> decision) {
-        return level.ifReached(CommonLevel.KEYSPACES, KvError.KEYSPACES_NOT_READY, () -> withLayout(decision))
+        return level.ifReached(ClusterVersion.KEYSPACES, KvError.KEYSPACES_NOT_READY, () -> withLayout(decision))
                 .thenCompose(decided -> {
                     var plan = KeyspacePlan.newBuilder()
                             .addAllSteps(decided.steps())
@@ -410,7 +410,7 @@ public final class KeyspaceAdmin {
     }
 
     /** The plan if all machines had reported, and nothing had to wait for its turn. */
-    private static Plan forecast(Layout layout) {
+    private static PlacementPlan forecast(Layout layout) {
         Layout assumed = layout;
         for (Machine machine : layout.members()) {
             assumed = machine.hasReported() ? assumed : assumed.after(Changes.describe(machine.id(), "", 0));

@@ -11,7 +11,7 @@ import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.Changes;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.catalog.Machine;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.CatalogChange.Report.Event;
@@ -138,10 +138,10 @@ final class LocalReplica {
             return;
         }
         if (!allUnderstand) {
-            var level = new CommonLevel(first.node(), first.requests());
+            var level = new ClusterVersion(first.node(), first.requests());
             attempts.begin(
                     level.ifReached(
-                                    CommonLevel.RECOVERY,
+                                    ClusterVersion.RECOVERY,
                                     KvError.KEYSPACES_NOT_READY,
                                     () -> CompletableFuture.completedFuture(true))
                             .thenAccept(all -> allUnderstand = all),

@@ -4,6 +4,7 @@ import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Host;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.Scheduler;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
@@ -49,13 +50,37 @@ public record NamedEnvironment(Environment hosted, String keyspace, Duration hea
 
     @Override
     public Loop newLoop(String name, LoopBody body) {
-        return hosted.newLoop(name, now -> {
+        return hosted.newLoop(name, named(keyspace, body));
+    }
+
+    private static LoopBody named(String keyspace, LoopBody body) {
+        return now -> {
             String outer = KeyspaceInLog.enter(keyspace);
             try {
                 return body.run(now);
             } finally {
                 KeyspaceInLog.enter(outer);
             }
-        });
+        };
+    }
+
+    /** The same for loops that need no disk and no network. */
+    public static Scheduler of(Scheduler scheduler, String keyspace) {
+        return new Scheduler() {
+            @Override
+            public long nanoTime() {
+                return scheduler.nanoTime();
+            }
+
+            @Override
+            public RandomGenerator random() {
+                return scheduler.random();
+            }
+
+            @Override
+            public Loop newLoop(String name, LoopBody body) {
+                return scheduler.newLoop(name, named(keyspace, body));
+            }
+        };
     }
 }

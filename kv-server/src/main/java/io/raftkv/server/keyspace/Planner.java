@@ -30,7 +30,7 @@ final class Planner {
     private final LongPredicate isCalm;
     private final int copiesAtOnce;
     private final List<CatalogChange> steps = new ArrayList<>();
-    private final List<Plan.Note> notes = new ArrayList<>();
+    private final List<PlacementPlan.Note> notes = new ArrayList<>();
     private Layout layout;
 
     private Planner(Layout layout, LongPredicate isCalm, int copiesAtOnce) {
@@ -44,7 +44,7 @@ final class Planner {
      *
      * @param isCalm which groups may be touched just for balance
      */
-    static Plan plan(Layout layout, LongPredicate isCalm, int copiesAtOnce) {
+    static PlacementPlan plan(Layout layout, LongPredicate isCalm, int copiesAtOnce) {
         var planner = new Planner(layout, isCalm, copiesAtOnce);
         planner.forEachKeyspace(planner::noticeRemovedMachines);
         planner.forgetRemovedMachines();
@@ -53,7 +53,7 @@ final class Planner {
         planner.forEachKeyspace(planner::vacate);
         planner.forEachKeyspace(planner::balanceReplicas);
         planner.forEachKeyspace(planner::balanceLeaders);
-        return new Plan(List.copyOf(planner.steps), List.copyOf(planner.notes));
+        return new PlacementPlan(List.copyOf(planner.steps), List.copyOf(planner.notes));
     }
 
     private void forEachKeyspace(Consumer<Keyspace> decision) {
@@ -295,7 +295,7 @@ final class Planner {
     }
 
     private void take(Keyspace keyspace, CatalogChange change, String text) {
-        notes.add(new Plan.Note(keyspace.group(), keyspace.name(), true, text));
+        notes.add(new PlacementPlan.Note(keyspace.group(), keyspace.name(), true, text));
         take(change);
     }
 
@@ -319,7 +319,7 @@ final class Planner {
     }
 
     private void explain(Keyspace keyspace, String obstacle) {
-        notes.add(new Plan.Note(keyspace.group(), keyspace.name(), false, obstacle));
+        notes.add(new PlacementPlan.Note(keyspace.group(), keyspace.name(), false, obstacle));
     }
 
     private String nameOf(Assignment replica) {

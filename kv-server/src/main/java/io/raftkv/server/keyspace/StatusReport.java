@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param states what replicas have reported, by their ids
  */
-record StatusReport(Layout layout, Plan plan, Map<Long, ReplicaSurvey.State> states) {
+record StatusReport(Layout layout, PlacementPlan plan, Map<Long, ReplicaSurvey.State> states) {
 
     KeyspaceStatusResponse of(Collection<Keyspace> keyspaces) {
         var response = KeyspaceStatusResponse.newBuilder();

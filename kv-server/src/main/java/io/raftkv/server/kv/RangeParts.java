@@ -2,8 +2,8 @@ package io.raftkv.server.kv;
 
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.RangeReader.RangePart;
+import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class RangeParts {
 
     /** The usual size of a part. */
-    static final long PART_BYTES = 1 << 20;
+    public static final long PART_BYTES = 1 << 20;
 
     private final ReplicatedStore replicated;
     private final MvccStore store;
@@ -52,7 +52,7 @@ public final class RangeParts {
      *
      * @param room limits the memory; a part that does not fit is refused
      */
-    public CompletableFuture<RangeResponse> next(AnswerRoom room) {
+    public CompletableFuture<RangeResponse> next(ResponseLimit room) {
         var request = rest;
         if (request == null) {
             throw new IllegalStateException("the last part has been read");

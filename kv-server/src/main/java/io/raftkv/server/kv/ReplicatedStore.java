@@ -15,11 +15,11 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.catalog.Catalog;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.KvHash;
 import io.raftkv.server.mvcc.RequestChecker;
+import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.proto.ClaimMember;
 import io.raftkv.server.proto.ClaimMemberAnswer;
 import io.raftkv.server.proto.InternalRequest;
@@ -178,11 +178,11 @@ public final class ReplicatedStore {
 
     /** Range: linearizable, unless the request asks for a serializable read. */
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
-        return range(request, AnswerRoom.UNLIMITED);
+        return range(request, ResponseLimit.UNLIMITED);
     }
 
     /** Like {@link #range(RangeRequest)}. A response that does not fit into {@code room} is refused. */
-    public CompletableFuture<RangeResponse> range(RangeRequest request, AnswerRoom room) {
+    public CompletableFuture<RangeResponse> range(RangeRequest request, ResponseLimit room) {
         try {
             checker.check(request);
         } catch (KvException refused) {
@@ -196,12 +196,9 @@ public final class ReplicatedStore {
     /**
      * A Range whose response is read in parts, so its size is not limited. Linearizable, unless the request asks for a
      * serializable read.
+     *
+     * @param partBytes the approximate size of a part
      */
-    public RangeParts rangeInParts(RangeRequest request) throws KvException {
-        return rangeInParts(request, RangeParts.PART_BYTES);
-    }
-
-    /** Like {@link #rangeInParts(RangeRequest)}, with parts of about this size. */
     public RangeParts rangeInParts(RangeRequest request, long partBytes) throws KvException {
         checker.checkForParts(request);
         return new RangeParts(this, store, request, caller, partBytes);
@@ -209,14 +206,14 @@ public final class ReplicatedStore {
 
     /** Put. */
     public CompletableFuture<PutResponse> put(PutRequest request) {
-        return put(request, AnswerRoom.UNLIMITED);
+        return put(request, ResponseLimit.UNLIMITED);
     }
 
     /**
      * Like {@link #put(PutRequest)}. If the response does not fit into {@code room}, the put is executed, and the
      * future fails with an error that says so.
      */
-    public CompletableFuture<PutResponse> put(PutRequest request, AnswerRoom room) {
+    public CompletableFuture<PutResponse> put(PutRequest request, ResponseLimit room) {
         try {
             checker.check(request);
         } catch (KvException refused) {
@@ -227,11 +224,11 @@ public final class ReplicatedStore {
 
     /** DeleteRange. */
     public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-        return deleteRange(request, AnswerRoom.UNLIMITED);
+        return deleteRange(request, ResponseLimit.UNLIMITED);
     }
 
     /** Like {@link #deleteRange(DeleteRangeRequest)}, with {@code room} as for a put. */
-    public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, AnswerRoom room) {
+    public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, ResponseLimit room) {
         try {
             checker.check(request);
         } catch (KvException refused) {
@@ -242,13 +239,13 @@ public final class ReplicatedStore {
 
     /** Txn. A read-only Txn does not enter the log. */
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        return txn(request, AnswerRoom.UNLIMITED);
+        return txn(request, ResponseLimit.UNLIMITED);
     }
 
     /**
      * Like {@link #txn(TxnRequest)}, with {@code room} as for a Range if the Txn is read-only, otherwise as for a put.
      */
-    public CompletableFuture<TxnResponse> txn(TxnRequest request, AnswerRoom room) {
+    public CompletableFuture<TxnResponse> txn(TxnRequest request, ResponseLimit room) {
         try {
             checker.check(request);
         } catch (KvException refused) {
@@ -375,7 +372,7 @@ public final class ReplicatedStore {
     }
 
     private <T extends Message> CompletableFuture<T> write(
-            InternalRequest request, Class<T> responseType, AnswerRoom room) {
+            InternalRequest request, Class<T> responseType, ResponseLimit room) {
         try {
             return propose(caller.sign(ticket == null ? request : ticket.on(request)), responseType, room);
         } catch (KvException refused) {
@@ -394,11 +391,11 @@ public final class ReplicatedStore {
      * @param responseType the type of the response, see {@link io.raftkv.server.state.ApplyBatch}
      */
     public <T extends Message> CompletableFuture<T> propose(InternalRequest request, Class<T> responseType) {
-        return propose(request, responseType, AnswerRoom.UNLIMITED);
+        return propose(request, responseType, ResponseLimit.UNLIMITED);
     }
 
     private <T extends Message> CompletableFuture<T> propose(
-            InternalRequest request, Class<T> responseType, AnswerRoom room) {
+            InternalRequest request, Class<T> responseType, ResponseLimit room) {
         var command = request.toByteString();
         if (command.size() > maxRequestBytes) {
             return CompletableFuture.failedFuture(new KvException(KvError.REQUEST_TOO_LARGE));
@@ -413,7 +410,7 @@ public final class ReplicatedStore {
     }
 
     private static <T extends Message> CompletableFuture<T> answer(
-            KvResult result, Class<T> responseType, AnswerRoom room) {
+            KvResult result, Class<T> responseType, ResponseLimit room) {
         try {
             T answer = result.answer(responseType);
             if (!room.takeAfterWrite(answer.getSerializedSize())) {

@@ -3,12 +3,12 @@ package io.raftkv.server.lease;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.raft.core.RoleName;
-import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.RaftStatus;
-import io.raftkv.server.mvcc.Lease;
+import io.raftkv.raft.node.Scheduler;
 import io.raftkv.server.mvcc.LeaseListener;
+import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.JudgeLeases;
 import io.raftkv.server.proto.LeaseJudgement;
@@ -56,7 +56,7 @@ public final class Lessor implements LeaseListener, AutoCloseable {
      *
      * @param end the time at which the lease expires, by the {@link LeaseClock}
      */
-    private record Counted(Lease lease, long end) {
+    private record Counted(StoredLease lease, long end) {
         private static final Comparator<Counted> FIRST_TO_END = Comparator.comparingLong(Counted::end)
                 .thenComparingLong(counted -> counted.lease().id());
     }
@@ -84,15 +84,15 @@ public final class Lessor implements LeaseListener, AutoCloseable {
      * @param electionTimeout half the maximum time until the members notice that their leader is missing
      */
     public Lessor(
-            Environment environment,
+            Scheduler scheduler,
             Supplier<RaftStatus> status,
             Function<InternalRequest, CompletableFuture<?>> propose,
             Duration electionTimeout) {
         this.status = status;
         this.propose = propose;
-        this.clock = new LeaseClock(environment.nanoTime(), MAX_STEP_NANOS, 2 * electionTimeout.toNanos());
-        this.sleepAt = environment.nanoTime() + SLEEP_AFTER_NANOS;
-        this.loop = environment.newLoop("lessor", this::run);
+        this.clock = new LeaseClock(scheduler.nanoTime(), MAX_STEP_NANOS, 2 * electionTimeout.toNanos());
+        this.sleepAt = scheduler.nanoTime() + SLEEP_AFTER_NANOS;
+        this.loop = scheduler.newLoop("lessor", this::run);
         loop.start();
     }
 
@@ -104,7 +104,7 @@ public final class Lessor implements LeaseListener, AutoCloseable {
     }
 
     /** The remaining seconds of a lease by this member's clock, at least 0. Thread-safe. */
-    public long secondsLeft(Lease lease) {
+    public long secondsLeft(StoredLease lease) {
         var counted = leases.get(lease.id());
         return counted == null || counted.lease().renewedAt() < lease.renewedAt()
                 ? lease.secondsLeft()
@@ -112,7 +112,7 @@ public final class Lessor implements LeaseListener, AutoCloseable {
     }
 
     @Override
-    public void recorded(Lease lease) {
+    public void recorded(StoredLease lease) {
         tell(() -> count(lease));
     }
 
@@ -122,7 +122,7 @@ public final class Lessor implements LeaseListener, AutoCloseable {
     }
 
     @Override
-    public void replaced(List<Lease> all) {
+    public void replaced(List<StoredLease> all) {
         tell(() -> {
             leases.clear();
             byEnd.clear();
@@ -142,7 +142,7 @@ public final class Lessor implements LeaseListener, AutoCloseable {
         loop.close();
     }
 
-    private void count(Lease lease) {
+    private void count(StoredLease lease) {
         forget(lease.id());
         var counted = new Counted(lease, clock.now() + lease.secondsLeft() * NANOS_PER_SECOND);
         leases.put(lease.id(), counted);

@@ -185,7 +185,7 @@ public final class ClusterCommand implements Callable<Integer> {
     /** Existing data determines the servers and their ports. Without data, the flags do. */
     private List<LocalMember> members(ClusterFile file) {
         int wantedSize = size == null ? DEFAULT_SIZE : size;
-        var wanted = basePort == null ? Layout.likeEtcd(wantedSize) : Layout.from(basePort, wantedSize);
+        var wanted = basePort == null ? LocalLayout.likeEtcd(wantedSize) : LocalLayout.from(basePort, wantedSize);
         var existing = file.read();
         if (existing.isEmpty()) {
             return wanted;

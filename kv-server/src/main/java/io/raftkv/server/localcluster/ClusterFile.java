@@ -41,7 +41,7 @@ final class ClusterFile {
      *
      * @throws StartRefusedException if the file is damaged
      */
-    Optional<ClusterState> read() {
+    Optional<LocalClusterState> read() {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -61,7 +61,7 @@ final class ClusterFile {
     }
 
     /** Replaces the file. */
-    void write(ClusterState state) {
+    void write(LocalClusterState state) {
         try {
             Files.createDirectories(directory);
             var next = directory.resolve("cluster.json.next");
@@ -73,18 +73,18 @@ final class ClusterFile {
         }
     }
 
-    private static ClusterState parse(Map<?, ?> content) {
+    private static LocalClusterState parse(Map<?, ?> content) {
         var members = new ArrayList<LocalMember>();
-        var processes = new HashMap<String, ServerProcess>();
+        var processes = new HashMap<String, LocalProcess>();
         for (var entry : (List<?>) required(content, "members")) {
             var member = (Map<?, ?>) entry;
             var name = (String) required(member, "name");
             members.add(new LocalMember(name, (int) number(member, "clientPort"), (int) number(member, "peerPort")));
             if (member.containsKey("pid")) {
-                processes.put(name, new ServerProcess(number(member, "pid"), number(member, "startedAt")));
+                processes.put(name, new LocalProcess(number(member, "pid"), number(member, "startedAt")));
             }
         }
-        return new ClusterState(members, processes);
+        return new LocalClusterState(members, processes);
     }
 
     private static long number(Map<?, ?> map, String key) {
@@ -99,13 +99,13 @@ final class ClusterFile {
         return value;
     }
 
-    private static String print(ClusterState state) {
+    private static String print(LocalClusterState state) {
         return state.members().stream()
                 .map(member -> print(member, state))
                 .collect(Collectors.joining(",\n", "{\n  \"members\": [\n", "\n  ]\n}\n"));
     }
 
-    private static String print(LocalMember member, ClusterState state) {
+    private static String print(LocalMember member, LocalClusterState state) {
         var process = state.process(member)
                 .map(running -> ", \"pid\": " + running.pid() + ", \"startedAt\": " + running.startedAt())
                 .orElse("");

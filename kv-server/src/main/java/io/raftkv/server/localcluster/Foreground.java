@@ -35,7 +35,7 @@ final class Foreground {
      * @return the exit code
      */
     int run(ProcessCluster cluster) throws InterruptedException {
-        var watch = new Watch(cluster, members, out);
+        var watch = new ClusterEvents(cluster, members, out);
         cluster.start(members);
         watch.begin();
         stopAtExit(cluster::stop);
@@ -67,7 +67,7 @@ final class Foreground {
      * @return the exit code
      */
     int startOnly(ProcessCluster cluster) throws InterruptedException {
-        var watch = new Watch(cluster, members, out);
+        var watch = new ClusterEvents(cluster, members, out);
         cluster.start(members);
         watch.begin();
         var announcements = new Announcements(members, out, Announcements.Patience.ORDINARY);
@@ -88,14 +88,14 @@ final class Foreground {
 
     /** Starts the servers in this JVM, which runs until it receives a signal. */
     int runInProcess(Path clusterDir) throws InterruptedException {
-        Layout.requireFreePorts(members, clusterDir);
+        LocalLayout.requireFreePorts(members, clusterDir);
         var file = new ClusterFile(clusterDir);
-        file.write(ClusterState.stopped(members));
+        file.write(LocalClusterState.stopped(members));
         var cluster = InProcessCluster.start(members, clusterDir);
-        file.write(ClusterState.inThisProcess(members));
+        file.write(LocalClusterState.inThisProcess(members));
         stopAtExit(() -> {
             cluster.close();
-            file.write(ClusterState.stopped(members));
+            file.write(LocalClusterState.stopped(members));
         });
         var announcements = new Announcements(members, out, Announcements.Patience.OF_A_DEBUGGER);
         try (var view = new ClusterView(members)) {

@@ -24,8 +24,8 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
      */
     void start(List<LocalMember> members) {
         requireNoneRuns();
-        Layout.requireFreePorts(members, directory());
-        var state = ClusterState.stopped(members);
+        LocalLayout.requireFreePorts(members, directory());
+        var state = LocalClusterState.stopped(members);
         file.write(state);
         for (var member : members) {
             state = state.with(member, launcher.start(member, members, directory()));
@@ -39,8 +39,8 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     void stop() {
         var state = state();
         // The file is written first, so that other terminals know that the servers are stopped on purpose.
-        file.write(ClusterState.stopped(state.members()));
-        state.processes().values().forEach(ServerProcess::terminate);
+        file.write(LocalClusterState.stopped(state.members()));
+        state.processes().values().forEach(LocalProcess::terminate);
         for (var member : state.members()) {
             state.process(member).ifPresent(process -> {
                 if (!process.awaitEnd(STOP_PATIENCE)) {
@@ -64,14 +64,14 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     /** Freezes a server. Its connections stay open, but it neither responds nor sends. */
     void pause(String name) {
         var member = memberAlone(name);
-        requireRunning(member).signal(ServerProcess.Signal.STOP);
+        requireRunning(member).signal(LocalProcess.Signal.STOP);
         out.println(member.name() + " is paused; resume it with: " + command("resume " + member.name()));
     }
 
     /** Resumes a frozen server. */
     void resume(String name) {
         var member = memberAlone(name);
-        requireRunning(member).signal(ServerProcess.Signal.CONT);
+        requireRunning(member).signal(LocalProcess.Signal.CONT);
         out.println(member.name() + " resumed");
     }
 
@@ -115,7 +115,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
         }
     }
 
-    private ServerProcess startAgain(String name, String... moreFlags) {
+    private LocalProcess startAgain(String name, String... moreFlags) {
         var state = state();
         var member = state.member(name);
         state.process(member).ifPresent(process -> {
@@ -125,7 +125,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
                 process.awaitEnd(STOP_PATIENCE);
             }
         });
-        Layout.requireFreePorts(List.of(member), directory());
+        LocalLayout.requireFreePorts(List.of(member), directory());
         var process = launcher.start(member, state.members(), directory(), moreFlags);
         file.write(state.with(member, process));
         return process;
@@ -136,7 +136,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
      *
      * @throws StartRefusedException if no cluster was ever started in this directory
      */
-    ClusterState state() {
+    LocalClusterState state() {
         return file.read()
                 .orElseThrow(() -> new StartRefusedException(
                         "there is no cluster in " + directory().toAbsolutePath().normalize()
@@ -179,9 +179,9 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
         });
     }
 
-    private ServerProcess requireRunning(LocalMember member) {
+    private LocalProcess requireRunning(LocalMember member) {
         return state().process(member)
-                .filter(ServerProcess::isAlive)
+                .filter(LocalProcess::isAlive)
                 .orElseThrow(() -> new StartRefusedException(
                         member.name() + " is not running; start it with: " + command("restart " + member.name())));
     }

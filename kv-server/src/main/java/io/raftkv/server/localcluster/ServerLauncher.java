@@ -40,7 +40,7 @@ record ServerLauncher(Path script) {
      *
      * @param moreFlags additional flags
      */
-    ServerProcess start(LocalMember member, List<LocalMember> all, Path clusterDir, String... moreFlags) {
+    LocalProcess start(LocalMember member, List<LocalMember> all, Path clusterDir, String... moreFlags) {
         var command = new ArrayList<String>();
         command.addAll(List.of("sh", "-c", "trap '' HUP && exec \"$0\" \"$@\"")); // not every system has nohup
         command.add(script.toString());
@@ -57,7 +57,7 @@ record ServerLauncher(Path script) {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
                             member.logFile(clusterDir).toFile()));
-            return ServerProcess.of(builder.start().toHandle());
+            return LocalProcess.of(builder.start().toHandle());
         } catch (IOException e) {
             throw new StartRefusedException(
                     "cannot start " + member.name() + " with " + script + ": " + FileTrouble.reason(e), e);

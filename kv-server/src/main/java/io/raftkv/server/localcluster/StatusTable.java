@@ -11,7 +11,7 @@ final class StatusTable {
 
     private StatusTable() {}
 
-    static void print(ClusterState state, Map<LocalMember, LocalStatus> statuses, PrintStream out) {
+    static void print(LocalClusterState state, Map<LocalMember, LocalStatus> statuses, PrintStream out) {
         out.printf(ROW, "NAME", "PROCESS", "PID", "ENDPOINT", "ROLE", "TERM", "APPLIED", "DB SIZE");
         for (var member : state.members()) {
             var status = statuses.get(member);
@@ -30,7 +30,7 @@ final class StatusTable {
         }
     }
 
-    private static String process(ClusterState state, LocalMember member) {
+    private static String process(LocalClusterState state, LocalMember member) {
         var process = state.process(member);
         if (process.isEmpty()) {
             return "stopped";

@@ -46,7 +46,7 @@ public final class Admission {
 
     private final ServerConfig config;
     private final ClusterIdentity identity;
-    private final Enlistment enlistment;
+    private final MemberIdAllocator enlistment;
     private final PeerClient peers;
     private final BooleanSupplier requiresUsers;
     private final Semaphore checks = new Semaphore(MAX_CHECKS);
@@ -59,7 +59,7 @@ public final class Admission {
     public Admission(
             ServerConfig config,
             ClusterIdentity identity,
-            Enlistment enlistment,
+            MemberIdAllocator enlistment,
             PeerClient peers,
             BooleanSupplier requiresUsers) {
         this.config = config;
@@ -70,7 +70,7 @@ public final class Admission {
     }
 
     /** Tells a new server which member it is, after adding or replacing that member if the server asks for it. */
-    public CompletableFuture<Enlistment.Answer> admit(NewcomerRequest newcomer) {
+    public CompletableFuture<MemberIdAllocator.Answer> admit(NewcomerRequest newcomer) {
         return CompletableFuture.runAsync(() -> check(newcomer), NEW_THREAD)
                 .thenCompose(checked -> enlistment.directory().latest())
                 .thenCompose(roster -> enlist(newcomer, roster));
@@ -80,7 +80,7 @@ public final class Admission {
      * Replaces the member whose id an operator has given to a new server, unless that member still runs. This is how a
      * damaged member is repaired in every cluster, so it needs neither the token nor {@link #requireTrust}.
      */
-    public CompletableFuture<Enlistment.Answer> replace(NewcomerRequest newcomer) {
+    public CompletableFuture<MemberIdAllocator.Answer> replace(NewcomerRequest newcomer) {
         long replaced = newcomer.getReplacedId();
         return enlistment
                 .directory()
@@ -146,7 +146,7 @@ public final class Admission {
 
     private void requireAt(String url, NewcomerRequest newcomer) {
         try {
-            if (peers.candidate(Url.parse("peer URL", url)).getId() != Candidate.idOf(newcomer)) {
+            if (peers.candidate(Url.parse("peer URL", url)).getId() != FounderCandidate.idOf(newcomer)) {
                 throw new RefusedException("the peer URL " + url + " leads to another server");
             }
         } catch (PeerClient.NoAnswerException silent) {
@@ -156,7 +156,7 @@ public final class Admission {
     }
 
     /** The new server has checked this, too, but the member may be out of its reach. */
-    private void requireStopped(Member member) {
+    private void requireStopped(ClusterMember member) {
         var urls = member.peerUrls().stream()
                 .map(url -> Url.parse("peer URL", url))
                 .toList();
@@ -180,7 +180,7 @@ public final class Admission {
         }
     }
 
-    private CompletableFuture<Enlistment.Answer> enlist(NewcomerRequest newcomer, Roster roster) {
+    private CompletableFuture<MemberIdAllocator.Answer> enlist(NewcomerRequest newcomer, Roster roster) {
         if (newcomer.getAdds() || newcomer.getReplacedId() != 0) {
             requireTrust();
         }
@@ -188,7 +188,10 @@ public final class Admission {
         requireFittingName(newcomer.getName(), urls, roster);
         if (roster.findByPeerUrl(urls) == null && newcomer.getAdds()) {
             LOG.info("adding a member at the request of its server peerUrls={}", urls);
-            return enlistment.changes().add(urls, Member.Role.JOINING).thenCompose(added -> enlistment.join(newcomer));
+            return enlistment
+                    .changes()
+                    .add(urls, ClusterMember.Role.JOINING)
+                    .thenCompose(added -> enlistment.join(newcomer));
         }
         if (newcomer.getReplacedId() == 0) {
             return enlistment.join(newcomer);

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * The permanent identity of this server and of its cluster. The ids of a new cluster and its founders are hashes of the
  * settings of their first start (names, peer URLs, token). So all founders know all ids without asking each other, and
  * clusters with different settings never accept each other's messages. The ids of founders with {@code
- * --initial-cluster-state=auto} also depend on their disks, see {@link Candidate}.
+ * --initial-cluster-state=auto} also depend on their disks, see {@link FounderCandidate}.
  *
  * @param clusterId 64-bit, never 0
  * @param memberId 64-bit, never 0
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  *     their ids as unsigned numbers
  */
 public record ClusterIdentity(
-        long clusterId, long memberId, String name, Origin origin, String token, List<Member> members) {
+        long clusterId, long memberId, String name, Origin origin, String token, List<ClusterMember> members) {
 
     /** The index of the log entry that a backup stands for in a restored cluster. */
     public static final long RESTORED_INDEX = 1;
@@ -70,25 +70,26 @@ public record ClusterIdentity(
     }
 
     /** The identity of one of these founders, whose ids are already known. */
-    static ClusterIdentity founding(Origin origin, Member own, List<Member> founders, String token, String data) {
+    static ClusterIdentity founding(
+            Origin origin, ClusterMember own, List<ClusterMember> founders, String token, String data) {
         var members = founders.stream()
                 .sorted((a, b) -> Long.compareUnsigned(a.id(), b.id()))
                 .toList();
-        var ids = String.join(",", members.stream().map(Member::hexId).toList());
+        var ids = String.join(",", members.stream().map(ClusterMember::hexId).toList());
         long cluster = data.isEmpty()
                 ? MemberIds.hash("cluster", token, ids)
                 : MemberIds.hash("restored cluster", token, ids, data);
         return new ClusterIdentity(cluster, own.id(), own.name(), origin, token, members);
     }
 
-    private static Member founder(InitialMember member, String token) {
+    private static ClusterMember founder(InitialMember member, String token) {
         var url = member.peerUrl().toString();
-        return new Member(
+        return new ClusterMember(
                 MemberIds.hash("member", token, member.name(), url),
                 member.name(),
                 List.of(url),
                 List.of(),
-                Member.Role.VOTER);
+                ClusterMember.Role.VOTER);
     }
 
     /**
@@ -135,7 +136,8 @@ public record ClusterIdentity(
     /** The known names of the members that formed the cluster. */
     public Map<Long, String> founderNames() {
         return switch (origin) {
-            case FOUNDER, RESTORED -> members.stream().collect(Collectors.toMap(Member::id, Member::name));
+            case FOUNDER, RESTORED ->
+                members.stream().collect(Collectors.toMap(ClusterMember::id, ClusterMember::name));
             case NEWCOMER -> Map.of();
         };
     }

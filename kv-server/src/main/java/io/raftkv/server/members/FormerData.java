@@ -96,11 +96,11 @@ public record FormerData(Path dataDir, Kind kind, Path aside) {
     }
 
     private static void requireUnused(ServerConfig config) {
-        if (!Files.isDirectory(Enrolment.raftDirectory(config))) {
+        if (!Files.isDirectory(Bootstrap.raftDirectory(config))) {
             return;
         }
         try {
-            NioDisk.open(Enrolment.raftDirectory(config)).lock().close();
+            NioDisk.open(Bootstrap.raftDirectory(config)).lock().close();
         } catch (RuntimeException inUse) {
             throw inUse;
         } catch (Exception e) {

@@ -29,7 +29,7 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
         var answers = peers.survey(others);
         answers.forEach((url, answer) -> {
             refuseOtherCluster(url, answer);
-            Enrolment.refuseIfIn(answer, identity);
+            Bootstrap.refuseIfIn(answer, identity);
             refuseIfStarted(answer);
         });
         return answers.size();

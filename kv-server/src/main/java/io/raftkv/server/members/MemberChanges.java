@@ -42,7 +42,7 @@ public record MemberChanges(
         RaftNode<?> node,
         MemberDirectory directory,
         ReplicatedStore store,
-        CommonLevel level,
+        ClusterVersion level,
         MemberIds ids,
         int maxLearners,
         MembershipChange.Safety safety) {
@@ -59,7 +59,7 @@ public record MemberChanges(
      * @param member the new member
      * @param roster all members
      */
-    public record Added(Member member, Roster roster) {}
+    public record Added(ClusterMember member, Roster roster) {}
 
     /** The same changes at the request of a client. */
     public MemberChanges as(Caller client) {
@@ -70,15 +70,16 @@ public record MemberChanges(
      * Adds a member.
      *
      * @param peerUrls where the other members can reach it
-     * @param role {@link Member.Role#LEARNER}; with any other role the member votes as soon as it has caught up
+     * @param role {@link ClusterMember.Role#LEARNER}; with any other role the member votes as soon as it has caught up
      */
-    public CompletableFuture<Added> add(List<String> peerUrls, Member.Role role) {
+    public CompletableFuture<Added> add(List<String> peerUrls, ClusterMember.Role role) {
         return latest().thenCompose(roster -> {
             var urls = PeerUrls.canonical(peerUrls);
             if (roster.findByPeerUrl(urls) != null) {
                 throw new MemberException(MemberError.PEER_URLS_EXIST);
             }
-            if (role == Member.Role.LEARNER && roster.with(Member.Role.LEARNER).size() >= maxLearners) {
+            if (role == ClusterMember.Role.LEARNER
+                    && roster.with(ClusterMember.Role.LEARNER).size() >= maxLearners) {
                 throw new MemberException(MemberError.TOO_MANY_LEARNERS);
             }
             long id = ids.draw(urls, roster);
@@ -87,9 +88,9 @@ public record MemberChanges(
         });
     }
 
-    private static Step add(long id, List<String> urls, Member.Role role) {
+    private static Step add(long id, List<String> urls, ClusterMember.Role role) {
         var address = PeerUrls.join(urls);
-        return role == Member.Role.LEARNER ? new Step.AddLearner(id, address) : new Step.Join(id, address);
+        return role == ClusterMember.Role.LEARNER ? new Step.AddLearner(id, address) : new Step.Join(id, address);
     }
 
     /**
@@ -153,7 +154,7 @@ public record MemberChanges(
     /** Turns a learner that has caught up into a voter. */
     public CompletableFuture<Roster> promote(long id) {
         return latest().thenCompose(roster -> {
-            if (roster.require(id).role() == Member.Role.VOTER) {
+            if (roster.require(id).role() == ClusterMember.Role.VOTER) {
                 throw new MemberException(MemberError.NOT_A_LEARNER);
             }
             return make(MembershipChange.of(new Step.Promote(id)), MemberError.NOT_A_LEARNER);
@@ -176,7 +177,7 @@ public record MemberChanges(
         return replace(roster -> roster.find(id));
     }
 
-    private CompletableFuture<Added> replace(Function<Roster, @Nullable Member> choice) {
+    private CompletableFuture<Added> replace(Function<Roster, @Nullable ClusterMember> choice) {
         return latest().thenCompose(roster -> {
             var former = choice.apply(roster);
             if (former == null) {
@@ -191,7 +192,7 @@ public record MemberChanges(
         });
     }
 
-    private static Step substitute(long id, Member former) {
+    private static Step substitute(long id, ClusterMember former) {
         var address = PeerUrls.join(former.peerUrls());
         return switch (former.role()) {
             case VOTER -> new Step.AddVoter(id, address);
@@ -228,7 +229,7 @@ public record MemberChanges(
 
     /** The last voter cannot be removed, because the cluster could not commit anything without it. */
     private static void requireAnotherVoter(Roster roster, long id) {
-        var voters = roster.with(Member.Role.VOTER);
+        var voters = roster.with(ClusterMember.Role.VOTER);
         if (voters.contains(id) && voters.size() == 1) {
             throw new MemberException(MemberError.NOT_ENOUGH_STARTED);
         }

@@ -20,11 +20,6 @@ public record MemberDirectory(
         Map<Long, String> founderNames,
         Function<Duration, CompletableFuture<Void>> timer) {
 
-    /** Creates a directory that waits in real time. */
-    public MemberDirectory(RaftNode<?> node, ReplicatedStore store, Map<Long, String> founderNames) {
-        this(node, store, founderNames, Pause::of);
-    }
-
     /** The members according to everything committed before this call. Fails like {@link RaftNode#read()}. */
     public CompletableFuture<Roster> latest() {
         return node.read().thenCompose(this::awaitShown).thenCompose(shown -> known());

@@ -167,7 +167,7 @@ final class MemberFile {
         return text + checksumLine(text);
     }
 
-    private static Map<String, Object> print(Member member) {
+    private static Map<String, Object> print(ClusterMember member) {
         var fields = new LinkedHashMap<String, Object>();
         fields.put("id", member.hexId());
         fields.put("name", member.name());
@@ -196,10 +196,10 @@ final class MemberFile {
                 Progress.valueOf(text(fields, "progress").toUpperCase(Locale.ROOT)));
     }
 
-    private static Member member(Map<?, ?> fields) {
+    private static ClusterMember member(Map<?, ?> fields) {
         var urls = ((List<?>) required(fields, "peerUrls"))
                 .stream().map(String.class::cast).toList();
-        return new Member(id(fields, "id"), text(fields, "name"), urls, List.of(), Member.Role.VOTER);
+        return new ClusterMember(id(fields, "id"), text(fields, "name"), urls, List.of(), ClusterMember.Role.VOTER);
     }
 
     private static long id(Map<?, ?> fields, String key) {

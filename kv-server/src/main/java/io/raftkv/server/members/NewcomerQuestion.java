@@ -100,8 +100,9 @@ record NewcomerQuestion(ServerConfig config, NewcomerRequest request) {
                 answer.getMembersList().stream().map(NewcomerQuestion::member).toList());
     }
 
-    static Member member(PeerMember member) {
-        return new Member(member.getId(), member.getName(), member.getPeerUrlsList(), List.of(), Member.Role.VOTER);
+    static ClusterMember member(PeerMember member) {
+        return new ClusterMember(
+                member.getId(), member.getName(), member.getPeerUrlsList(), List.of(), ClusterMember.Role.VOTER);
     }
 
     /** Formats the members for messages. */

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Delays between attempts. */
-final class Pause {
+public final class Pause {
     /** Between two attempts of an operation that waits for other members. */
     static final Duration RETRY = Duration.ofMillis(100);
 
@@ -23,7 +23,7 @@ final class Pause {
     }
 
     /** A delay that blocks no thread. */
-    static CompletableFuture<Void> of(Duration time) {
+    public static CompletableFuture<Void> of(Duration time) {
         return CompletableFuture.runAsync(
                 () -> {}, CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS));
     }

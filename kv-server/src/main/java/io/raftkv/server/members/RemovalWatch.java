@@ -68,7 +68,7 @@ public final class RemovalWatch {
         var others = PeerUrls.except(identity.memberId(), configuration.addresses());
         others.addAll(PeerUrls.except(identity.memberId(), identity.addresses()));
         for (var answer : peers.survey(others).values()) {
-            if (Enrolment.isRemoved(answer, identity)) {
+            if (Bootstrap.isRemoved(answer, identity)) {
                 removal.complete(null);
             }
         }

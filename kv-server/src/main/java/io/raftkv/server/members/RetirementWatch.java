@@ -26,14 +26,14 @@ public final class RetirementWatch {
 
     private final RaftNode<?> node;
     private final MvccStore store;
-    private final Handover handover;
+    private final LeaderTransfer handover;
     private final LongSupplier clock;
     private volatile boolean isRetiring;
 
     private volatile long retiringSince;
     private boolean wasRetired;
 
-    public RetirementWatch(RaftNode<?> node, MvccStore store, Handover handover, LongSupplier clock) {
+    public RetirementWatch(RaftNode<?> node, MvccStore store, LeaderTransfer handover, LongSupplier clock) {
         this.node = node;
         this.store = store;
         this.handover = handover;

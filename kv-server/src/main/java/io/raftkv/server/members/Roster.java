@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param retired ids of members whose removal was requested; if one of them is still a member, its removal is pending
  *     or was refused
  */
-public record Roster(List<Member> members, boolean isSettled, Set<Long> started, SortedSet<Long> retired) {
+public record Roster(List<ClusterMember> members, boolean isSettled, Set<Long> started, SortedSet<Long> retired) {
 
     /** Copies the collections. */
     public Roster {
@@ -45,10 +45,10 @@ public record Roster(List<Member> members, boolean isSettled, Set<Long> started,
             Map<Long, String> founderNames) {
         Map<Long, MemberAttributes> attributes = new HashMap<>();
         told.forEach(one -> attributes.put(one.getId(), one));
-        List<Member> members = new ArrayList<>();
+        List<ClusterMember> members = new ArrayList<>();
         for (long id : configuration.members()) {
             var own = attributes.getOrDefault(id, MemberAttributes.getDefaultInstance());
-            members.add(new Member(
+            members.add(new ClusterMember(
                     id,
                     own.getName().isEmpty() ? founderNames.getOrDefault(id, "") : own.getName(),
                     PeerUrls.split(configuration.addresses().getOrDefault(id, "")),
@@ -59,22 +59,22 @@ public record Roster(List<Member> members, boolean isSettled, Set<Long> started,
         return new Roster(members, isCommitted, attributes.keySet(), retired);
     }
 
-    private static Member.Role role(Configuration configuration, long id) {
+    private static ClusterMember.Role role(Configuration configuration, long id) {
         if (configuration.learners().contains(id)) {
-            return Member.Role.LEARNER;
+            return ClusterMember.Role.LEARNER;
         }
-        return configuration.joining().contains(id) ? Member.Role.JOINING : Member.Role.VOTER;
+        return configuration.joining().contains(id) ? ClusterMember.Role.JOINING : ClusterMember.Role.VOTER;
     }
 
     /** The member with this id, or null. */
     @Nullable
-    Member find(long id) {
+    ClusterMember find(long id) {
         return members.stream().filter(member -> member.id() == id).findFirst().orElse(null);
     }
 
     /** The member with one of these peer URLs, or null. */
     @Nullable
-    Member findByPeerUrl(List<String> urls) {
+    ClusterMember findByPeerUrl(List<String> urls) {
         return members.stream()
                 .filter(member -> !Collections.disjoint(member.peerUrls(), urls))
                 .findFirst()
@@ -86,7 +86,7 @@ public record Roster(List<Member> members, boolean isSettled, Set<Long> started,
      *
      * @throws MemberException if there is none
      */
-    Member require(long id) {
+    ClusterMember require(long id) {
         var member = find(id);
         if (member == null) {
             throw new MemberException(MemberError.NOT_FOUND);
@@ -95,10 +95,10 @@ public record Roster(List<Member> members, boolean isSettled, Set<Long> started,
     }
 
     /** The ids of all members with this role. */
-    Set<Long> with(Member.Role role) {
+    Set<Long> with(ClusterMember.Role role) {
         return members.stream()
                 .filter(member -> member.role() == role)
-                .map(Member::id)
+                .map(ClusterMember::id)
                 .collect(Collectors.toSet());
     }
 

@@ -1,7 +1,7 @@
 package io.raftkv.server.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The leases as seen and changed by a batch. */
 public final class BatchLeases {
-    private final Transaction transaction;
+    private final StoreTransaction transaction;
     private final List<Consumer<LeaseListener>> news = new ArrayList<>();
     private int count;
 
     /** @param count the number of existing leases */
-    public BatchLeases(Transaction transaction, int count) {
+    public BatchLeases(StoreTransaction transaction, int count) {
         this.transaction = transaction;
         this.count = count;
     }
@@ -24,17 +24,17 @@ public final class BatchLeases {
     }
 
     @Nullable
-    public Lease get(long id) {
+    public StoredLease get(long id) {
         return LeaseRecords.get(transaction, id);
     }
 
-    public void grant(Lease lease) {
+    public void grant(StoredLease lease) {
         count++;
         record(lease);
     }
 
     /** Stores a new or changed lease. */
-    public void record(Lease lease) {
+    public void record(StoredLease lease) {
         LeaseRecords.put(transaction, lease);
         news.add(listener -> listener.recorded(lease));
     }

@@ -1,14 +1,14 @@
 package io.raftkv.server.mvcc;
 
-import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
+import io.raftkv.raft.node.Scheduler;
 import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>It processes the events since the last compaction, oldest first, so its work is proportional to the number of
  * writes and not to the size of the store. For each event it deletes the previous version of the key, the event itself,
  * and the tombstone if the event is a deletion. By induction, at most one older version exists when an event is
- * processed. {@link Retention} defines which versions remain. After a crash, processing starts again at the last
+ * processed. {@link KeptVersions} defines which versions remain. After a crash, processing starts again at the last
  * finished revision, with the events that still exist.
  *
  * <p>It never writes a key that the applier writes, and never changes the newest revision or {@link StoreState}.
@@ -70,8 +70,8 @@ public final class Compaction implements AutoCloseable {
     }
 
     /** Starts the background loop. Without it, only {@link #step} frees anything. */
-    public void start(Environment environment) {
-        var started = environment.newLoop("compaction", this::run);
+    public void start(Scheduler scheduler) {
+        var started = scheduler.newLoop("compaction", this::run);
         loop = started;
         started.start();
     }
@@ -244,7 +244,7 @@ public final class Compaction implements AutoCloseable {
         }
     }
 
-    private void freeBehind(byte[] event, byte[] versionKey, long goal, Cursor keys, Transaction transaction) {
+    private void freeBehind(byte[] event, byte[] versionKey, long goal, Cursor keys, StoreTransaction transaction) {
         boolean found = keys.seek(versionKey);
         if (found && Arrays.equals(keys.key(), versionKey)) {
             found = keys.next();
@@ -277,7 +277,7 @@ public final class Compaction implements AutoCloseable {
     }
 
     /** Records that everything below a compacted revision is freed. */
-    public static void recordFinished(Transaction transaction, long revision) {
+    public static void recordFinished(StoreTransaction transaction, long revision) {
         transaction.put(Space.META, FINISHED_KEY, BigEndian.of(revision));
     }
 

@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,31 +27,31 @@ public final class LeaseRecords {
 
     private LeaseRecords() {}
 
-    public static @Nullable Lease get(ReadView view, long id) {
+    public static @Nullable StoredLease get(ReadView view, long id) {
         byte[] record = view.get(Space.META, BigEndian.append(LEASE, id));
         return record == null ? null : decode(id, record);
     }
 
-    public static void put(Transaction transaction, Lease lease) {
+    public static void put(StoreTransaction transaction, StoredLease lease) {
         byte[] record = BigEndian.of(lease.ttlSeconds(), lease.renewedAt(), lease.remainingSeconds());
         transaction.put(Space.META, BigEndian.append(LEASE, lease.id()), record);
     }
 
     /** Removes a lease. No keys may be attached to it. */
-    static void remove(Transaction transaction, long id) {
+    static void remove(StoreTransaction transaction, long id) {
         transaction.delete(Space.META, BigEndian.append(LEASE, id));
     }
 
     /** All leases, in the order of their ids as unsigned numbers. */
-    public static List<Lease> all(ReadView view) {
+    public static List<StoredLease> all(ReadView view) {
         return view.records(LEASE, (key, record) -> decode(BigEndian.getLong(key, LEASE.length), record));
     }
 
-    public static void attach(Transaction transaction, long id, ByteString userKey) {
+    public static void attach(StoreTransaction transaction, long id, ByteString userKey) {
         transaction.put(Space.META, attachment(id, userKey), NOTHING);
     }
 
-    static void detach(Transaction transaction, long id, ByteString userKey) {
+    static void detach(StoreTransaction transaction, long id, ByteString userKey) {
         transaction.delete(Space.META, attachment(id, userKey));
     }
 
@@ -88,8 +88,8 @@ public final class LeaseRecords {
         return key;
     }
 
-    private static Lease decode(long id, byte[] record) {
-        return new Lease(
+    private static StoredLease decode(long id, byte[] record) {
+        return new StoredLease(
                 id,
                 BigEndian.getLong(record, 0),
                 BigEndian.getLong(record, RENEWED_AT),

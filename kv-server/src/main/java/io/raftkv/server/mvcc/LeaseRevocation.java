@@ -1,12 +1,12 @@
 package io.raftkv.server.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.function.Consumer;
 
 /** Deletes the keys of a lease that was revoked or has expired. Attached keys always exist, so it does not check them. */
-record LeaseRevocation(Transaction transaction, long lease) {
+record LeaseRevocation(StoreTransaction transaction, long lease) {
 
     /** Finds {@code perStep} keys at a time before it deletes them, because a write invalidates the cursor. */
     void deleteKeys(int perStep, Consumer<ByteString> delete) {

@@ -5,18 +5,18 @@ import io.raftkv.client.proto.mvccpb.Event;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/** A put or a deletion in a {@link History}. Must not be used after the history was closed. Not thread-safe. */
+/** A put or a deletion in a {@link EventHistory}. Must not be used after the history was closed. Not thread-safe. */
 public final class PastEvent {
     /** Larger previous values are read again for each use, because many small events could otherwise keep much memory. */
     private static final int MAX_KEPT_BYTES = 8 << 10;
 
-    private final History history;
+    private final EventHistory history;
     private final StoredVersion version;
     private final ByteString key;
     private @Nullable Event event;
     private @Nullable Event eventWithPrevious;
 
-    PastEvent(History history, StoredVersion version) {
+    PastEvent(EventHistory history, StoredVersion version) {
         this.history = history;
         this.version = version;
         this.key = VersionKey.userKey(version.key());

@@ -29,7 +29,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
      * @throws KvException if the requested revision cannot be read, or the sort option is unknown
      */
     @Override
-    public RangeResponse.Builder range(RangeRequest request, GrowingAnswer answer) throws KvException {
+    public RangeResponse.Builder range(RangeRequest request, ResponseSize answer) throws KvException {
         check(request, revision, compactedRevision);
         long readRevision = request.getRevision() <= 0 ? revision : request.getRevision();
         var interval = new Interval(request.getKey(), request.getRangeEnd());
@@ -49,7 +49,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
      * The response to a request for one key that has passed {@link #check}; {@code stored} is null if it is missing.
      */
     public static RangeResponse.Builder ofSingleKey(
-            @Nullable StoredVersion stored, RangeRequest request, GrowingAnswer answer) {
+            @Nullable StoredVersion stored, RangeRequest request, ResponseSize answer) {
         var response = RangeResponse.newBuilder().setCount(stored == null ? 0 : 1);
         if (stored != null && !request.getCountOnly() && RangeOrder.passesFilters(request, stored)) {
             addTo(response, stored, request, answer);
@@ -81,7 +81,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
      * page.
      */
     private RangeResponse.Builder page(
-            KeyScan keys, Interval interval, long readRevision, RangeRequest request, GrowingAnswer answer) {
+            KeyScan keys, Interval interval, long readRevision, RangeRequest request, ResponseSize answer) {
         var response = RangeResponse.newBuilder();
         long limit = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
         long inPage = 0;
@@ -104,7 +104,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
      *
      * @throws KvException if the requested revision cannot be read, or the request cannot be answered in parts
      */
-    public RangePart part(RangeRequest request, long enoughBytes, GrowingAnswer answer) throws KvException {
+    public RangePart part(RangeRequest request, long enoughBytes, ResponseSize answer) throws KvException {
         RangeOrder.checkForParts(request);
         if (request.getCountOnly()) {
             return new RangePart(range(request, answer).build(), revision, null);
@@ -121,7 +121,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
             StoredVersion version = trimmed(keys.version(), request);
             answer.add(version);
             versions.add(version);
-            bytes += GrowingAnswer.sizeOf(version);
+            bytes += ResponseSize.sizeOf(version);
             hasMore = keys.next();
         }
         if (!hasMore) {
@@ -150,7 +150,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
         return response;
     }
 
-    private static RangeResponse.Builder filteredAndSorted(KeyScan keys, RangeRequest request, GrowingAnswer answer) {
+    private static RangeResponse.Builder filteredAndSorted(KeyScan keys, RangeRequest request, ResponseSize answer) {
         var response = RangeResponse.newBuilder();
         var selected = new SelectedVersions(request, answer);
         long count = 0;
@@ -169,7 +169,7 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
 
     /** Returns false if there is no memory for the pair. */
     private static boolean addTo(
-            RangeResponse.Builder response, StoredVersion stored, RangeRequest request, GrowingAnswer answer) {
+            RangeResponse.Builder response, StoredVersion stored, RangeRequest request, ResponseSize answer) {
         StoredVersion version = trimmed(stored, request);
         if (!answer.add(version)) {
             return false;

@@ -10,7 +10,7 @@ import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.LateCursor;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A put costs two writes. It also needs one seek for the previous version, unless the key was written recently.
  */
 public final class RevisionWriter implements TxnRunner.Source {
-    private final Transaction transaction;
+    private final StoreTransaction transaction;
     private final LateCursor keys;
     private final RecentVersions recent;
     private final RecentEvents.Batch events;
     private final BatchLeases leases;
     private final long before;
     private final long compactedRevision;
-    private final GrowingAnswer answer;
+    private final ResponseSize answer;
     private final int deletesPerStep;
     private int written;
 
@@ -47,14 +47,14 @@ public final class RevisionWriter implements TxnRunner.Source {
      * @param deletesPerStep how many keys are found before the first of them is deleted
      */
     public RevisionWriter(
-            Transaction transaction,
+            StoreTransaction transaction,
             LateCursor keys,
             RecentVersions recent,
             RecentEvents.Batch events,
             BatchLeases leases,
             long before,
             long compactedRevision,
-            GrowingAnswer answer,
+            ResponseSize answer,
             int deletesPerStep) {
         this.transaction = transaction;
         this.keys = keys;
@@ -95,7 +95,7 @@ public final class RevisionWriter implements TxnRunner.Source {
 
     /** Uses no counts of earlier pages, because this revision is still changing. */
     @Override
-    public RangeResponse.Builder range(RangeRequest request, GrowingAnswer growing) throws KvException {
+    public RangeResponse.Builder range(RangeRequest request, ResponseSize growing) throws KvException {
         var counter = new KeyCounter(transaction, keys.get(), compactedRevision, new PageCounts());
         return new RangeReader(keys.get(), revision(), compactedRevision, counter).range(request, growing);
     }

@@ -13,12 +13,12 @@ import java.util.PriorityQueue;
 final class SelectedVersions {
     private final PriorityQueue<StoredVersion> lastFirst;
     private final long limit;
-    private final GrowingAnswer answer;
+    private final ResponseSize answer;
     private long found;
     private long bytes;
     private long bytesTaken;
 
-    SelectedVersions(RangeRequest request, GrowingAnswer answer) {
+    SelectedVersions(RangeRequest request, ResponseSize answer) {
         this.lastFirst = new PriorityQueue<>(RangeOrder.of(request).reversed());
         this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
         this.answer = answer;
@@ -27,9 +27,9 @@ final class SelectedVersions {
     void add(StoredVersion version) {
         found++;
         lastFirst.add(version);
-        bytes += GrowingAnswer.sizeOf(version);
+        bytes += ResponseSize.sizeOf(version);
         if (lastFirst.size() > limit) {
-            bytes -= GrowingAnswer.sizeOf(lastFirst.remove());
+            bytes -= ResponseSize.sizeOf(lastFirst.remove());
         }
         if (bytes > bytesTaken) {
             answer.add(bytes - bytesTaken);

@@ -18,7 +18,7 @@ import java.util.List;
  * before the first write, so the Txn is atomic. The size of the response is not a reason to refuse it, because only the
  * member with the waiting client builds a response, and the others execute the Txn in any case.
  */
-public record TxnRunner(Source source, GrowingAnswer answer) {
+public record TxnRunner(Source source, ResponseSize answer) {
 
     /** What a Txn reads: a {@link RevisionWriter} or, if the Txn is read-only, a {@link RangeReader}. */
     public sealed interface Source permits RevisionWriter, RangeReader {
@@ -32,7 +32,7 @@ public record TxnRunner(Source source, GrowingAnswer answer) {
         long compactedRevision();
 
         /** The response to a Range request, without a header. */
-        RangeResponse.Builder range(RangeRequest request, GrowingAnswer answer) throws KvException;
+        RangeResponse.Builder range(RangeRequest request, ResponseSize answer) throws KvException;
     }
 
     /**
@@ -56,7 +56,7 @@ public record TxnRunner(Source source, GrowingAnswer answer) {
     private Plan choose(TxnRequest request) {
         boolean succeeded = true;
         for (var compare : request.getCompareList()) {
-            succeeded = succeeded && Comparison.holds(compare, source.cursor(), source.revision());
+            succeeded = succeeded && TxnCompare.holds(compare, source.cursor(), source.revision());
         }
         List<RequestOp> chosen = succeeded ? request.getSuccessList() : request.getFailureList();
         List<Plan> nested = new ArrayList<>();

@@ -61,7 +61,7 @@ public final class BusiestClients {
     }
 
     /** Counts a request. */
-    public void count(Client client) {
+    public void count(ClientIdentity client) {
         long now = clock.getAsLong();
         var period = now - current.begin() < PERIOD_NANOS ? current : advance(now);
         period.total().increment();

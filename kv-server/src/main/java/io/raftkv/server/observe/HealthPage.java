@@ -22,14 +22,14 @@ import java.util.stream.Collectors;
  * @param patience how long the check may take before the member counts as unhealthy
  * @param troubles those other keyspaces by name, with the reasons
  */
-public record HealthPage(HealthCheck check, Duration patience, Supplier<SortedMap<String, String>> troubles)
+public record HealthPage(HealthProbe check, Duration patience, Supplier<SortedMap<String, String>> troubles)
         implements HttpPage {
 
     private static final int OK = 200;
     private static final int SERVICE_UNAVAILABLE = 503;
 
     /** The page of a single keyspace. */
-    public HealthPage(HealthCheck check, Duration patience) {
+    public HealthPage(HealthProbe check, Duration patience) {
         this(check, patience, TreeMap::new);
     }
 
@@ -64,11 +64,12 @@ public record HealthPage(HealthCheck check, Duration patience, Supplier<SortedMa
         String keyspaces = others.isEmpty()
                 ? ""
                 : others.entrySet().stream()
-                        .map(each -> "\"" + Json.escape(each.getKey()) + "\":\"" + Json.escape(each.getValue()) + "\"")
+                        .map(each -> "\"" + JsonString.escape(each.getKey()) + "\":\""
+                                + JsonString.escape(each.getValue()) + "\"")
                         .collect(Collectors.joining(",", ",\"keyspaces\":{", "}"));
         return HttpAnswer.json(
                 health.isGood() ? OK : SERVICE_UNAVAILABLE,
-                "{\"health\":\"" + health.isGood() + "\",\"reason\":\"" + Json.escape(health.reason()) + "\""
+                "{\"health\":\"" + health.isGood() + "\",\"reason\":\"" + JsonString.escape(health.reason()) + "\""
                         + keyspaces + "}");
     }
 }

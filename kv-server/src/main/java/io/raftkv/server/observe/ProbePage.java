@@ -42,7 +42,7 @@ public final class ProbePage implements HttpPage {
      *
      * @param patience how long a check may take before it counts as failed
      */
-    public static Map<String, HttpPage> pages(HealthCheck member, Duration patience) {
+    public static Map<String, HttpPage> pages(HealthProbe member, Duration patience) {
         var localRead = new Check("serializable_read", () -> CompletableFuture.completedFuture(member.local()));
         var pages = new LinkedHashMap<String, HttpPage>();
         addTo(pages, "/livez", List.of(localRead), patience);

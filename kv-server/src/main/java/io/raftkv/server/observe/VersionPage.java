@@ -21,7 +21,7 @@ public final class VersionPage implements HttpPage {
         this.answer = HttpAnswer.json(
                 OK,
                 "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\",\"storage\":\"%1$s\",\"raftkv\":\"%2$s\",\"commit\":\"%3$s\"}"
-                        .formatted(Json.escape(api), Json.escape(own), Json.escape(commit)));
+                        .formatted(JsonString.escape(api), JsonString.escape(own), JsonString.escape(commit)));
     }
 
     @Override

@@ -8,8 +8,8 @@ import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.ClusterIdentity;
-import io.raftkv.server.members.Enrolment;
 import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.members.StoredIdentity;
@@ -121,9 +121,10 @@ public final class ForcedCluster {
         StoppedMember.requireStopped(dataDir);
         DirectoryTree.delete(work);
         try {
-            var result = new Recovery(List.of(dataDir), line -> LOG.warn("forcing a new cluster: {}", line), told)
+            var result = new OfflineRecovery(
+                            List.of(dataDir), line -> LOG.warn("forcing a new cluster: {}", line), told)
                     .restoreIn(work, target);
-            Enrolment.markStarted(work.resolve("new"), result.identity());
+            Bootstrap.markStarted(work.resolve("new"), result.identity());
             StoppedMember.requireStopped(dataDir); // another server may have been started meanwhile
             rename(work, "recovered");
         } finally {
@@ -137,14 +138,14 @@ public final class ForcedCluster {
             mark();
             var former = Files.createDirectories(recovered.resolve("former"));
             for (String part : StoppedMember.PARTS) {
-                Recovery.move(dataDir.resolve(part), former);
+                OfflineRecovery.move(dataDir.resolve(part), former);
             }
             rename(recovered, "replacing");
         }
         var replacing = dataDir.resolve("replacing");
         if (Files.exists(replacing)) {
             for (String part : StoppedMember.PARTS) {
-                Recovery.move(replacing.resolve("new").resolve(part), dataDir);
+                OfflineRecovery.move(replacing.resolve("new").resolve(part), dataDir);
             }
             String former = "before-recovery-" + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC));
             if (Files.exists(replacing.resolve("former"))) {

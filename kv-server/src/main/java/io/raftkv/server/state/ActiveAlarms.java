@@ -9,7 +9,7 @@ import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -83,7 +83,7 @@ public final class ActiveAlarms {
         return alarms.contains(alarm);
     }
 
-    ActiveAlarms with(Transaction transaction, AlarmMember alarm) {
+    ActiveAlarms with(StoreTransaction transaction, AlarmMember alarm) {
         transaction.put(Space.META, key(alarm), MARK);
         return contains(alarm)
                 ? this
@@ -92,7 +92,7 @@ public final class ActiveAlarms {
                         .toList());
     }
 
-    ActiveAlarms without(Transaction transaction, AlarmMember alarm) {
+    ActiveAlarms without(StoreTransaction transaction, AlarmMember alarm) {
         transaction.delete(Space.META, key(alarm));
         return new ActiveAlarms(
                 alarms.stream().filter(other -> !other.equals(alarm)).toList());

@@ -20,18 +20,18 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.CatalogException;
 import io.raftkv.server.catalog.CatalogRecords;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.BatchLeases;
 import io.raftkv.server.mvcc.Compaction;
-import io.raftkv.server.mvcc.GrowingAnswer;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.mvcc.Lease;
 import io.raftkv.server.mvcc.LeaseRecords;
 import io.raftkv.server.mvcc.RecentEvents;
 import io.raftkv.server.mvcc.RecentVersions;
+import io.raftkv.server.mvcc.ResponseLimit;
+import io.raftkv.server.mvcc.ResponseSize;
 import io.raftkv.server.mvcc.RevisionWriter;
 import io.raftkv.server.mvcc.StoreState;
+import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.mvcc.TxnRunner;
 import io.raftkv.server.proto.CatalogAnswer;
 import io.raftkv.server.proto.CatalogChange;
@@ -51,7 +51,7 @@ import io.raftkv.server.rights.AuthState;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.store.LateCursor;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.List;
 
 /**
@@ -70,7 +70,7 @@ public final class ApplyBatch implements AutoCloseable {
     public static final int MAX_LEASES = 250_000;
 
     private final MvccStore store;
-    private final Transaction transaction;
+    private final StoreTransaction transaction;
     private final LateCursor keys;
     private final RecentVersions recent;
     private final RecentEvents.Batch events;
@@ -90,7 +90,7 @@ public final class ApplyBatch implements AutoCloseable {
 
     ApplyBatch(
             MvccStore store,
-            Transaction transaction,
+            StoreTransaction transaction,
             RecentVersions recent,
             RecentEvents.Batch events,
             int leaseCount,
@@ -164,10 +164,10 @@ public final class ApplyBatch implements AutoCloseable {
 
     /** Puts a key. */
     public PutResponse put(PutRequest request) throws KvException {
-        return put(request, GrowingAnswer.in(AnswerRoom.UNLIMITED));
+        return put(request, ResponseSize.in(ResponseLimit.UNLIMITED));
     }
 
-    PutResponse put(PutRequest request, GrowingAnswer answer) throws KvException {
+    PutResponse put(PutRequest request, ResponseSize answer) throws KvException {
         var writer = nextRevision(answer);
         writer.check(request);
         var response = writer.put(request);
@@ -177,10 +177,10 @@ public final class ApplyBatch implements AutoCloseable {
 
     /** Deletes the keys of an interval. */
     public DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
-        return deleteRange(request, GrowingAnswer.in(AnswerRoom.UNLIMITED));
+        return deleteRange(request, ResponseSize.in(ResponseLimit.UNLIMITED));
     }
 
-    DeleteRangeResponse deleteRange(DeleteRangeRequest request, GrowingAnswer answer) {
+    DeleteRangeResponse deleteRange(DeleteRangeRequest request, ResponseSize answer) {
         var writer = nextRevision(answer);
         var response = writer.deleteRange(request);
         revision = writer.revision();
@@ -189,10 +189,10 @@ public final class ApplyBatch implements AutoCloseable {
 
     /** Executes a Txn atomically. */
     public TxnResponse txn(TxnRequest request) throws KvException {
-        return txn(request, GrowingAnswer.in(AnswerRoom.UNLIMITED));
+        return txn(request, ResponseSize.in(ResponseLimit.UNLIMITED));
     }
 
-    TxnResponse txn(TxnRequest request, GrowingAnswer answer) throws KvException {
+    TxnResponse txn(TxnRequest request, ResponseSize answer) throws KvException {
         var writer = nextRevision(answer);
         var response = new TxnRunner(writer, answer).run(request);
         revision = writer.revision();
@@ -225,7 +225,7 @@ public final class ApplyBatch implements AutoCloseable {
         if (leases.count() >= MAX_LEASES) {
             throw new KvException(KvError.TOO_MANY_LEASES);
         }
-        leases.grant(new Lease(request.getID(), request.getTTL(), index, 0));
+        leases.grant(new StoredLease(request.getID(), request.getTTL(), index, 0));
         return LeaseGrantResponse.newBuilder()
                 .setHeader(header(revision))
                 .setID(request.getID())
@@ -243,7 +243,7 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     private void revoke(long lease) {
-        var writer = nextRevision(GrowingAnswer.forNobody());
+        var writer = nextRevision(ResponseSize.forNobody());
         writer.revoke(lease);
         revision = writer.revision();
     }
@@ -396,7 +396,7 @@ public final class ApplyBatch implements AutoCloseable {
         transaction.close();
     }
 
-    private RevisionWriter nextRevision(GrowingAnswer answer) {
+    private RevisionWriter nextRevision(ResponseSize answer) {
         return new RevisionWriter(
                 transaction, keys, recent, events, leases, revision, compactedRevision, answer, deletesPerStep);
     }

@@ -10,7 +10,7 @@ import io.raftkv.server.rights.AuthState;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -46,14 +46,14 @@ final class AuthRecords {
     }
 
     /** Writes what differs between the stored state and the next one. */
-    static void replace(Transaction transaction, AuthState stored, AuthState next) {
+    static void replace(StoreTransaction transaction, AuthState stored, AuthState next) {
         transaction.put(Space.META, SETTINGS, next.settings().toByteArray());
         replace(transaction, USER, stored.users(), next.users());
         replace(transaction, ROLE, stored.roles(), next.roles());
     }
 
     private static void replace(
-            Transaction transaction,
+            StoreTransaction transaction,
             byte[] prefix,
             Map<String, ? extends MessageLite> stored,
             Map<String, ? extends MessageLite> next) {

@@ -2,12 +2,12 @@ package io.raftkv.server.state;
 
 import io.raftkv.server.mvcc.EtcdEvent;
 import io.raftkv.server.mvcc.ExternalSort;
+import io.raftkv.server.mvcc.KeptVersions;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.mvcc.Lease;
 import io.raftkv.server.mvcc.LeaseRecords;
-import io.raftkv.server.mvcc.Retention;
 import io.raftkv.server.mvcc.Revision;
 import io.raftkv.server.mvcc.StoreState;
+import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.mvcc.StoredVersion;
 import io.raftkv.server.mvcc.VersionKey;
 import io.raftkv.server.rights.AuthState;
@@ -63,7 +63,7 @@ public final class FrozenStore implements AutoCloseable {
     }
 
     private void sortEvents() throws KvException {
-        var retention = new Retention(state().compactedRevision());
+        var retention = new KeptVersions(state().compactedRevision());
         try (var keys = view.cursor(Space.KEYS)) {
             for (boolean found = keys.seek(new byte[0]); found; found = keys.next()) {
                 byte[] key = keys.key();
@@ -92,7 +92,7 @@ public final class FrozenStore implements AutoCloseable {
     }
 
     /** All leases, in the order of their ids as unsigned numbers. */
-    public List<Lease> leases() {
+    public List<StoredLease> leases() {
         return LeaseRecords.all(view);
     }
 

@@ -10,11 +10,11 @@ import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.StorageException;
-import io.raftkv.server.mvcc.AnswerRoom;
-import io.raftkv.server.mvcc.GrowingAnswer;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.RequestChecker;
+import io.raftkv.server.mvcc.ResponseLimit;
+import io.raftkv.server.mvcc.ResponseSize;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.SessionOutcome;
@@ -126,7 +126,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         var room = new BatchRoom(maxAnswerBytes);
         try (var batch = store.newBatch()) {
             for (LogEntry command : commands) {
-                var answer = isAwaited.test(results.size()) ? GrowingAnswer.in(room) : GrowingAnswer.forNobody();
+                var answer = isAwaited.test(results.size()) ? ResponseSize.in(room) : ResponseSize.forNobody();
                 results.add(apply(batch, decode(command), command.index(), answer));
             }
             batch.commit(commands.getLast().index());
@@ -135,7 +135,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     }
 
     /** The remaining memory for the responses of a batch. */
-    private static final class BatchRoom implements AnswerRoom {
+    private static final class BatchRoom implements ResponseLimit {
         private long left;
 
         BatchRoom(long left) {
@@ -150,7 +150,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         }
     }
 
-    private static KvResult apply(ApplyBatch batch, InternalRequest request, long index, GrowingAnswer answer) {
+    private static KvResult apply(ApplyBatch batch, InternalRequest request, long index, ResponseSize answer) {
         try {
             Message response = execute(batch, Caller.of(request), request, index, answer);
             return answer.isWanted() ? new KvResult.Done(response) : UNANSWERED;
@@ -160,7 +160,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     }
 
     private static Message execute(
-            ApplyBatch batch, Caller caller, InternalRequest request, long index, GrowingAnswer answer)
+            ApplyBatch batch, Caller caller, InternalRequest request, long index, ResponseSize answer)
             throws KvException {
         batch.requireAccess(caller, request);
         batch.alarms().check(request);
@@ -203,8 +203,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
      * then repeats the write.
      */
     private static Message executeOnce(
-            ApplyBatch batch, Caller caller, SessionWrite request, long index, GrowingAnswer answer)
-            throws KvException {
+            ApplyBatch batch, Caller caller, SessionWrite request, long index, ResponseSize answer) throws KvException {
         var before = batch.sessions().earlierOutcome(request);
         if (before != null) {
             return Sessions.answerAgain(request.getWrite(), before, batch.header(before.getRevision()));

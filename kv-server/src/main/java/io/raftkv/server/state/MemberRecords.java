@@ -7,7 +7,7 @@ import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedSet;
@@ -26,7 +26,7 @@ final class MemberRecords {
 
     private MemberRecords() {}
 
-    static void put(Transaction transaction, MemberAttributes attributes) {
+    static void put(StoreTransaction transaction, MemberAttributes attributes) {
         transaction.put(Space.META, BigEndian.append(PREFIX, attributes.getId()), attributes.toByteArray());
     }
 
@@ -42,7 +42,7 @@ final class MemberRecords {
     }
 
     /** A retired id is never given to another member, so the votes of two members are never confused. */
-    static void retire(Transaction transaction, long id) {
+    static void retire(StoreTransaction transaction, long id) {
         transaction.put(Space.META, BigEndian.append(RETIRED, id), MARK);
     }
 

@@ -12,15 +12,12 @@ import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.CatalogRecords;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.BatchLeases;
 import io.raftkv.server.mvcc.Compaction;
-import io.raftkv.server.mvcc.GrowingAnswer;
-import io.raftkv.server.mvcc.History;
+import io.raftkv.server.mvcc.EventHistory;
 import io.raftkv.server.mvcc.KeyCounter;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.KvHash;
-import io.raftkv.server.mvcc.Lease;
 import io.raftkv.server.mvcc.LeaseListener;
 import io.raftkv.server.mvcc.LeaseRecords;
 import io.raftkv.server.mvcc.PageCounts;
@@ -28,7 +25,10 @@ import io.raftkv.server.mvcc.RangeReader;
 import io.raftkv.server.mvcc.RangeReader.RangePart;
 import io.raftkv.server.mvcc.RecentEvents;
 import io.raftkv.server.mvcc.RecentVersions;
+import io.raftkv.server.mvcc.ResponseLimit;
+import io.raftkv.server.mvcc.ResponseSize;
 import io.raftkv.server.mvcc.StoreState;
+import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.mvcc.StoredVersion;
 import io.raftkv.server.mvcc.TxnRunner;
 import io.raftkv.server.proto.MemberAttributes;
@@ -39,7 +39,7 @@ import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -80,7 +80,7 @@ public final class MvccStore {
     private volatile AuthState auth;
 
     private volatile Runnable listener = () -> {};
-    private volatile Runnable writeListener = () -> {};
+    private final List<Runnable> writeListeners = new CopyOnWriteArrayList<>();
     private volatile Runnable retirementListener = () -> {};
     private volatile LongFunction<ResponseHeader> headers =
             revision -> ResponseHeader.newBuilder().setRevision(revision).build();
@@ -182,7 +182,7 @@ public final class MvccStore {
         }
         announceRetirement();
         listener.run();
-        writeListener.run();
+        writeListeners.forEach(Runnable::run);
     }
 
     /** Starts a batch of writes. Close it before starting the next one. Called only by the applier. */
@@ -195,15 +195,15 @@ public final class MvccStore {
      * Reads the events from revision {@code from} on. Close the result soon, because it keeps old data from being
      * freed.
      */
-    public History history(long from, History.Wanted wanted) {
+    public EventHistory history(long from, EventHistory.Wanted wanted) {
         int maxEvents = Math.min(wanted.maxEvents(), limits.recordsPerStep());
-        return History.read(
-                store, recentEvents, from, new History.Wanted(maxEvents, wanted.maxBytes(), wanted.isWanted()));
+        return EventHistory.read(
+                store, recentEvents, from, new EventHistory.Wanted(maxEvents, wanted.maxBytes(), wanted.isWanted()));
     }
 
     /** Like {@link #history(long, History.Wanted)}, for all events, however large a revision is. */
-    public History history(long from, int maxEvents) {
-        return history(from, new History.Wanted(maxEvents, Long.MAX_VALUE, event -> true));
+    public EventHistory history(long from, int maxEvents) {
+        return history(from, new EventHistory.Wanted(maxEvents, Long.MAX_VALUE, event -> true));
     }
 
     /** Sets whether the latest events are kept in memory for {@link #history}; at first they are. */
@@ -218,9 +218,9 @@ public final class MvccStore {
         this.listener = listener;
     }
 
-    /** Like {@link #onChange}, which the watches use, for the checks of the store's size. It must not block. */
-    public void onWrite(Runnable listener) {
-        writeListener = listener;
+    /** Adds a listener like that of {@link #onChange}, which the watches use, for a check of the store's size. It must not block. */
+    public void onWrite(Runnable added) {
+        writeListeners.add(added);
     }
 
     /** Sets the listener that the applier calls when {@link #retiredMembers()} may have changed. */
@@ -280,7 +280,7 @@ public final class MvccStore {
 
     /** Answers a Range request from the committed state. */
     public RangeResponse range(RangeRequest request) throws KvException {
-        return range(request, Caller.MEMBER, AnswerRoom.UNLIMITED);
+        return range(request, Caller.MEMBER, ResponseLimit.UNLIMITED);
     }
 
     /**
@@ -289,7 +289,7 @@ public final class MvccStore {
      * @param caller needs the right to read the keys, in the state that is read
      * @param room limits the memory; a response that does not fit is refused
      */
-    public RangeResponse range(RangeRequest request, Caller caller, AnswerRoom room) throws KvException {
+    public RangeResponse range(RangeRequest request, Caller caller, ResponseLimit room) throws KvException {
         var known = rangeOfRecentKey(request, caller, room);
         if (known != null) {
             return known;
@@ -309,7 +309,7 @@ public final class MvccStore {
      * @param enoughBytes the approximate size of the part; a single pair may be larger
      * @param room limits the memory; a part that does not fit is refused
      */
-    public RangePart rangePart(RangeRequest request, Caller caller, long enoughBytes, AnswerRoom room)
+    public RangePart rangePart(RangeRequest request, Caller caller, long enoughBytes, ResponseLimit room)
             throws KvException {
         return read(caller, room, (access, reader, answer) -> {
             access.require(request);
@@ -327,7 +327,7 @@ public final class MvccStore {
      * state changes there is no answer, because a search may already have shown the next revision to a client, and this
      * client must not see the old one again.
      */
-    private @Nullable RangeResponse rangeOfRecentKey(RangeRequest request, Caller caller, AnswerRoom room)
+    private @Nullable RangeResponse rangeOfRecentKey(RangeRequest request, Caller caller, ResponseLimit room)
             throws KvException {
         if (!request.getRangeEnd().isEmpty() || request.getRevision() > 0) {
             return null;
@@ -352,19 +352,19 @@ public final class MvccStore {
             }
             version = new StoredVersion(versionKey, stored);
         }
-        var answer = GrowingAnswer.in(room);
+        var answer = ResponseSize.in(room);
         var response = RangeReader.ofSingleKey(version, request, answer);
         answer.requireComplete();
         return response.setHeader(header(now.revision())).build();
     }
 
     private interface Reading<T> {
-        T run(Access access, RangeReader reader, GrowingAnswer answer) throws KvException;
+        T run(Access access, RangeReader reader, ResponseSize answer) throws KvException;
     }
 
     /** Reads keys and rights from one view. Refuses a response that does not fit into {@code room}. */
-    private <T> T read(Caller caller, AnswerRoom room, Reading<T> reading) throws KvException {
-        var answer = GrowingAnswer.in(room);
+    private <T> T read(Caller caller, ResponseLimit room, Reading<T> reading) throws KvException {
+        var answer = ResponseSize.in(room);
         try (var view = store.view();
                 var keys = view.cursor(Space.KEYS)) {
             var now = StoreState.of(view);
@@ -382,7 +382,7 @@ public final class MvccStore {
      * @param caller needs the right to read the keys of both branches, in the state that is read
      * @param room limits the memory; a response that does not fit is refused
      */
-    public TxnResponse readOnlyTxn(TxnRequest request, Caller caller, AnswerRoom room) throws KvException {
+    public TxnResponse readOnlyTxn(TxnRequest request, Caller caller, ResponseLimit room) throws KvException {
         return read(caller, room, (access, reader, answer) -> {
             access.require(request);
             var response = new TxnRunner(reader, answer).run(request);
@@ -396,15 +396,15 @@ public final class MvccStore {
      * @param caller needs the right to read the keys of all leases, as in etcd
      * @param room limits the memory; a longer list is refused
      */
-    public List<Lease> leases(Caller caller, AnswerRoom room) throws KvException {
-        var answer = GrowingAnswer.in(room);
+    public List<StoredLease> leases(Caller caller, ResponseLimit room) throws KvException {
+        var answer = ResponseSize.in(room);
         answer.add(leaseCount * LEASE_BYTES);
         answer.requireComplete();
         try (var view = store.view()) {
             var all = LeaseRecords.all(view);
             var access = access(view, StoreState.of(view), caller);
             access.requireUser();
-            for (Lease lease : all) {
+            for (StoredLease lease : all) {
                 access.requireReadOfLease(lease.id());
             }
             return all;
@@ -418,14 +418,14 @@ public final class MvccStore {
         }
     }
 
-    public List<Lease> leases() {
+    public List<StoredLease> leases() {
         try (var view = store.view()) {
             return LeaseRecords.all(view);
         }
     }
 
     /** The lease with this id, or null. */
-    public @Nullable Lease lease(long id) {
+    public @Nullable StoredLease lease(long id) {
         try (var view = store.view()) {
             return LeaseRecords.get(view, id);
         }
@@ -437,8 +437,8 @@ public final class MvccStore {
      * @param caller needs the right to read all of them
      * @param room limits the memory; a longer list is refused
      */
-    public List<ByteString> keysOf(long lease, Caller caller, AnswerRoom room) throws KvException {
-        var answer = GrowingAnswer.in(room);
+    public List<ByteString> keysOf(long lease, Caller caller, ResponseLimit room) throws KvException {
+        var answer = ResponseSize.in(room);
         var keys = new ArrayList<ByteString>();
         try (var view = store.view()) {
             access(view, StoreState.of(view), caller).requireReadOfLease(lease);
@@ -530,7 +530,7 @@ public final class MvccStore {
 
     /** Makes the writes of a batch and the resulting state visible. */
     void commit(
-            Transaction transaction,
+            StoreTransaction transaction,
             RecentEvents.Batch events,
             BatchLeases leases,
             ActiveAlarms nextAlarms,
@@ -549,6 +549,6 @@ public final class MvccStore {
         settled = next;
         compaction.compactTo(next.compactedRevision());
         listener.run();
-        writeListener.run();
+        writeListeners.forEach(Runnable::run);
     }
 }

@@ -10,16 +10,16 @@ import io.raftkv.server.mvcc.EtcdEvent;
 import io.raftkv.server.mvcc.EtcdEvent.MalformedEventException;
 import io.raftkv.server.mvcc.Interval;
 import io.raftkv.server.mvcc.KeyScan;
-import io.raftkv.server.mvcc.Lease;
 import io.raftkv.server.mvcc.LeaseRecords;
 import io.raftkv.server.mvcc.Revision;
 import io.raftkv.server.mvcc.StoreState;
+import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.mvcc.StoredVersion;
 import io.raftkv.server.mvcc.VersionKey;
 import io.raftkv.server.rights.AuthState;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -37,7 +37,7 @@ public final class RestoredStore implements AutoCloseable {
     private final Set<Long> leases = new HashSet<>();
     private AuthState auth = AuthState.INITIAL;
     private boolean hasCatalog;
-    private Transaction transaction;
+    private StoreTransaction transaction;
     private int writes;
     private long bytes;
     private Revision last = Revision.firstOf(StoreState.EMPTY.revision());
@@ -66,7 +66,7 @@ public final class RestoredStore implements AutoCloseable {
     }
 
     /** Adds a lease. Its time begins when the cluster has its first leader. */
-    public void add(Lease lease) {
+    public void add(StoredLease lease) {
         leases.add(lease.id());
         LeaseRecords.put(transaction, lease);
         written(0);

@@ -17,7 +17,7 @@ import io.raftkv.server.proto.SessionWrite;
 import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -59,10 +59,10 @@ public final class Sessions {
      */
     private record Session(long id, long usedAt, long answered) {}
 
-    private final Transaction transaction;
+    private final StoreTransaction transaction;
     private boolean haveChanged;
 
-    Sessions(Transaction transaction) {
+    Sessions(StoreTransaction transaction) {
         this.transaction = transaction;
     }
 

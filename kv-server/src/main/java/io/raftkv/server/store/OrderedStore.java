@@ -34,7 +34,7 @@ public interface OrderedStore extends AutoCloseable {
     ReadView view();
 
     /** A transaction based on the committed state, for use by one thread. */
-    Transaction begin();
+    StoreTransaction begin();
 
     /** Makes everything committed so far durable, and returns when it is. */
     void flush();

@@ -6,7 +6,7 @@ import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.rights.Access;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * Lists, raises and clears the alarms of the cluster, on any member. All methods return immediately. Futures fail
  * as those of {@link ReplicatedStore} do.
  */
-public record Alarms(ReplicatedStore replicated, MvccStore store, CommonLevel level) {
+public record Alarms(ReplicatedStore replicated, MvccStore store, ClusterVersion level) {
 
     /** Registers a gauge for each kind of alarm. */
     public void register(MeterRegistry registry) {
@@ -70,6 +70,6 @@ public record Alarms(ReplicatedStore replicated, MvccStore store, CommonLevel le
     private CompletableFuture<AlarmResponse> change(AlarmRequest request, Caller caller) {
         var entry = InternalRequest.newBuilder().setAlarm(request).build();
         return level.ifReached(
-                CommonLevel.ALARMS, KvError.NOT_CAPABLE, () -> level.proposeAs(caller, entry, AlarmResponse.class));
+                ClusterVersion.ALARMS, KvError.NOT_CAPABLE, () -> level.proposeAs(caller, entry, AlarmResponse.class));
     }
 }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class CorruptionCheck implements LoopBody {
 
     /** Stands for a difference if no majority has the same data, so that nobody knows which member is damaged. */
-    public static final long UNKNOWN_MEMBER = Comparison.UNKNOWN;
+    public static final long UNKNOWN_MEMBER = HashComparison.UNKNOWN;
 
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
 
@@ -81,15 +81,15 @@ public final class CorruptionCheck implements LoopBody {
      * @return the members whose data differs from that of a majority, or {@link #UNKNOWN_MEMBER}
      */
     public CompletableFuture<Set<Long>> findDamaged() {
-        return compare(ATTEMPTS).thenApply(Comparison::damaged);
+        return compare(ATTEMPTS).thenApply(HashComparison::damaged);
     }
 
-    private CompletableFuture<Comparison> compare(int attempts) {
+    private CompletableFuture<HashComparison> compare(int attempts) {
         return replicated
                 .hash(0)
                 .thenCompose(own -> peers.at(own.revision()).thenApply(others -> {
                     var current = status.get();
-                    return Comparison.of(
+                    return HashComparison.of(
                             current.self(),
                             own,
                             others,
@@ -101,7 +101,7 @@ public final class CorruptionCheck implements LoopBody {
                                 : CompletableFuture.completedFuture(result));
     }
 
-    private void report(Comparison result) {
+    private void report(HashComparison result) {
         int members = status.get().configuration().members().size();
         if (result.compared() < members) {
             LOG.warn(

@@ -3,7 +3,7 @@ package io.raftkv.server.upkeep;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.observe.Health;
-import io.raftkv.server.observe.HealthCheck;
+import io.raftkv.server.observe.HealthProbe;
 import io.raftkv.server.state.MvccStore;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * writes. A full disk or an alarm is not a reason to restart the member, so {@link
  * #local} ignores them.
  */
-public record MemberHealth(RaftNode<?> node, MvccStore store) implements HealthCheck {
+public record MemberHealth(RaftNode<?> node, MvccStore store) implements HealthProbe {
 
     @Override
     public CompletableFuture<Health> linearizable() {

@@ -3,7 +3,7 @@ package io.raftkv.server.watch;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
-import io.raftkv.server.mvcc.History;
+import io.raftkv.server.mvcc.EventHistory;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.PastEvent;
 import io.raftkv.server.state.MvccStore;
@@ -51,7 +51,7 @@ final class Deliveries {
     private final AtomicInteger countUpToDate = new AtomicInteger();
 
     /** Watches that need older events and whose clients accept them. The first one is served next. */
-    private final Set<Watch> behind = new LinkedHashSet<>();
+    private final Set<OpenWatch> behind = new LinkedHashSet<>();
 
     /** Streams whose clients have requested a progress report. */
     private final Set<WatchStream> askForProgress = new LinkedHashSet<>();
@@ -94,7 +94,7 @@ final class Deliveries {
     // The position of a watch.
 
     /** Adds a watch, or gives it a new position after it was served. */
-    void place(Watch watch) {
+    void place(OpenWatch watch) {
         if (watch.next() > served) {
             watch.setUpToDate(true);
             countUpToDate.incrementAndGet();
@@ -104,7 +104,7 @@ final class Deliveries {
         }
     }
 
-    void remove(Watch watch) {
+    void remove(OpenWatch watch) {
         if (watch.isUpToDate()) {
             watch.moveTo(served + 1);
             watch.setUpToDate(false);
@@ -146,7 +146,7 @@ final class Deliveries {
                             .filter(watch -> watch.next() <= served)
                             .forEach(watch -> open.cancelCompacted(watch, news.compactedRevision()));
                 } else if (news.isTooLarge()) {
-                    for (Watch watch : upToDate.all()) {
+                    for (OpenWatch watch : upToDate.all()) {
                         if (watch.next() <= served + 1) {
                             remove(watch);
                             behind.add(watch); // where fewer are served together
@@ -170,7 +170,7 @@ final class Deliveries {
         long compactedRevision = store.state().compactedRevision();
         var together = new WatchGroups();
         long from = Long.MAX_VALUE;
-        for (Watch watch : behind.stream().limit(BEHIND_TOGETHER).toList()) {
+        for (OpenWatch watch : behind.stream().limit(BEHIND_TOGETHER).toList()) {
             behind.remove(watch);
             if (watch.next() < compactedRevision) {
                 open.cancelCompacted(watch, compactedRevision);
@@ -196,7 +196,7 @@ final class Deliveries {
                 return;
             }
             serve(past, together);
-            for (Watch watch : together.all()) {
+            for (OpenWatch watch : together.all()) {
                 watch.moveTo(past.nextRevision());
                 place(watch);
             }
@@ -209,7 +209,7 @@ final class Deliveries {
             together.halves().forEach(half -> serveBehind(half, revision));
             return;
         }
-        for (Watch watch : together.all()) {
+        for (OpenWatch watch : together.all()) {
             if (watch.next() <= revision) {
                 cancelAsTooLarge(watch);
             } else {
@@ -218,16 +218,16 @@ final class Deliveries {
         }
     }
 
-    private void cancelAsTooLarge(Watch watch) {
+    private void cancelAsTooLarge(OpenWatch watch) {
         open.cancel(watch, WatchResponse.newBuilder().setCancelReason(KvError.ANSWER_TOO_LARGE.text()));
     }
 
-    private History history(long from, WatchGroups groups) {
+    private EventHistory history(long from, WatchGroups groups) {
         int maxEvents = Math.clamp(MAX_MATCHES / groups.size(), 1, MAX_EVENTS);
         long maxBytes = 2 * Math.min(maxEventBytes, Long.MAX_VALUE / 2);
         return store.history(
                 from,
-                new History.Wanted(
+                new EventHistory.Wanted(
                         maxEvents,
                         maxBytes,
                         event -> !groups.match(List.of(event)).isEmpty()));
@@ -237,14 +237,14 @@ final class Deliveries {
      * Sends events to the watches that select them. Removes a watch from the groups if its client does not accept all
      * events.
      */
-    private void serve(History history, WatchGroups groups) {
+    private void serve(EventHistory history, WatchGroups groups) {
         groups.match(history.events()).forEach((selection, events) -> serve(selection, events, groups));
     }
 
     /** Goes through the events once for all watches, so that only one portion is in memory at a time. */
     private void serve(Selection selection, List<PastEvent> events, WatchGroups groups) {
-        var byNextEvent = new TreeMap<Integer, List<Watch>>();
-        for (Watch watch : groups.with(selection)) {
+        var byNextEvent = new TreeMap<Integer, List<OpenWatch>>();
+        for (OpenWatch watch : groups.with(selection)) {
             // The rights are at least as new as the events, which were read before.
             if (open.cancelIfForbidden(watch)) {
                 groups.remove(watch);
@@ -257,8 +257,8 @@ final class Deliveries {
         while (!byNextEvent.isEmpty() && byNextEvent.firstKey() < events.size()) {
             var next = byNextEvent.pollFirstEntry();
             var rest = events.subList(next.getKey(), events.size());
-            var portion = Portion.firstOf(rest, selection.previous(), maxEventBytes, headers);
-            for (Watch watch : next.getValue()) {
+            var portion = EventBatch.firstOf(rest, selection.previous(), maxEventBytes, headers);
+            for (OpenWatch watch : next.getValue()) {
                 if (serve(watch, portion, rest.getFirst().revision())) {
                     byNextEvent
                             .computeIfAbsent(next.getKey() + portion.events().size(), at -> new ArrayList<>())
@@ -270,7 +270,7 @@ final class Deliveries {
         }
     }
 
-    private static int firstFor(Watch watch, List<PastEvent> events) {
+    private static int firstFor(OpenWatch watch, List<PastEvent> events) {
         int at = 0;
         while (at < events.size() && events.get(at).revision() < watch.next()) {
             at++;
@@ -279,7 +279,7 @@ final class Deliveries {
     }
 
     /** Returns false if the watch was blocked or cancelled. */
-    private boolean serve(Watch watch, Portion portion, long firstRevision) {
+    private boolean serve(OpenWatch watch, EventBatch portion, long firstRevision) {
         if (!portion.isComplete()) {
             cancelAsTooLarge(watch);
             return false;
@@ -295,7 +295,7 @@ final class Deliveries {
     }
 
     /** Sends events. Returns false if the client does not accept them now or there is no memory. */
-    private boolean send(Watch watch, Portion portion) {
+    private boolean send(OpenWatch watch, EventBatch portion) {
         var stream = watch.stream();
         if (!stream.subscriber().isReady()
                 || !stream.subscriber().reserve(portion.encoded().size())) {
@@ -332,7 +332,7 @@ final class Deliveries {
 
     void reportProgress() {
         for (WatchStream stream : open.streams()) {
-            for (Watch watch : stream.byId().values()) {
+            for (OpenWatch watch : stream.byId().values()) {
                 boolean isDue = watch.wasQuiet() && watch.wantsProgress() && watch.isServedExactlyUpTo(served);
                 if (isDue && stream.subscriber().isReady()) {
                     tellProgress(stream, watch.id());

@@ -38,7 +38,7 @@ final class OpenWatches {
     private final Watches.Limits limits;
     private final LogLimiter limiter;
     private final LongFunction<ResponseHeader> headers;
-    private final Consumer<Watch> whenRemoved;
+    private final Consumer<OpenWatch> whenRemoved;
 
     private final Set<WatchStream> streams = new LinkedHashSet<>();
     private final Map<Object, Integer> countByConnection = new HashMap<>();
@@ -59,7 +59,7 @@ final class OpenWatches {
             Watches.Limits limits,
             LongSupplier nanoTime,
             LongFunction<ResponseHeader> headers,
-            Consumer<Watch> whenRemoved) {
+            Consumer<OpenWatch> whenRemoved) {
         this.store = store;
         this.limits = limits;
         this.limiter = new LogLimiter(nanoTime);
@@ -97,7 +97,7 @@ final class OpenWatches {
 
     /** Creates a watch and notifies the client. Returns null if the watch was refused or has missed events. */
     @Nullable
-    Watch create(WatchCreateRequest request, WatchStream stream) {
+    OpenWatch create(WatchCreateRequest request, WatchStream stream) {
         var now = store.state();
         var selection = Selection.of(request);
         var created = WatchResponse.newBuilder()
@@ -110,7 +110,7 @@ final class OpenWatches {
             return null;
         }
         long start = request.getStartRevision();
-        var watch = new Watch(
+        var watch = new OpenWatch(
                 stream,
                 request.getWatchId() == 0 ? stream.freeId() : request.getWatchId(),
                 selection,
@@ -182,14 +182,14 @@ final class OpenWatches {
         }
         rightsCheckedAt = changedAt;
         for (WatchStream stream : List.copyOf(streams)) {
-            for (Watch watch : List.copyOf(stream.byId().values())) {
+            for (OpenWatch watch : List.copyOf(stream.byId().values())) {
                 cancelIfForbidden(watch);
             }
         }
     }
 
     /** Cancels a watch if its client may no longer read its keys. Returns whether it did. */
-    boolean cancelIfForbidden(Watch watch) {
+    boolean cancelIfForbidden(OpenWatch watch) {
         var refusal = refusal(watch.selection(), watch.stream().caller());
         if (!refusal.isEmpty()) {
             cancel(watch, WatchResponse.newBuilder().setCancelReason(refusal));
@@ -198,7 +198,7 @@ final class OpenWatches {
     }
 
     /** Cancels a watch whose next events have been compacted. */
-    void cancelCompacted(Watch watch, long compactedRevision) {
+    void cancelCompacted(OpenWatch watch, long compactedRevision) {
         remove(watch);
         cancel(
                 watch,
@@ -212,19 +212,19 @@ final class OpenWatches {
      * Removes a watch and notifies the client. The header names the revision up to which the client has been served, so
      * that a new watch can continue after it without a gap.
      */
-    void cancel(Watch watch, WatchResponse.Builder reason) {
+    void cancel(OpenWatch watch, WatchResponse.Builder reason) {
         remove(watch);
         cancel(watch, Math.clamp(watch.next() - 1, 1, store.state().revision()), reason);
     }
 
-    private void cancel(Watch watch, long revision, WatchResponse.Builder reason) {
+    private void cancel(OpenWatch watch, long revision, WatchResponse.Builder reason) {
         watch.stream()
                 .send(reason.setHeader(headers.apply(revision))
                         .setWatchId(watch.id())
                         .setCanceled(true));
     }
 
-    private void add(Watch watch) {
+    private void add(OpenWatch watch) {
         watch.stream().byId().put(watch.id(), watch);
         countByConnection.merge(watch.stream().connection(), 1, Integer::sum);
         bytes += watch.sizeInBytes();
@@ -232,7 +232,7 @@ final class OpenWatches {
         count.incrementAndGet();
     }
 
-    private void remove(Watch watch) {
+    private void remove(OpenWatch watch) {
         watch.stream().byId().remove(watch.id());
         countByConnection.computeIfPresent(
                 watch.stream().connection(), (connection, open) -> open == 1 ? null : open - 1);

@@ -65,12 +65,12 @@ final class WatchGroups {
         }
     }
 
-    private final NavigableMap<Selection, Set<Watch>> groups = new TreeMap<>();
+    private final NavigableMap<Selection, Set<OpenWatch>> groups = new TreeMap<>();
 
     /** Null if the selections have changed since the index was built. */
     private @Nullable Index index;
 
-    void add(Watch watch) {
+    void add(OpenWatch watch) {
         var group = groups.get(watch.selection());
         if (group == null) {
             group = new LinkedHashSet<>();
@@ -81,7 +81,7 @@ final class WatchGroups {
     }
 
     /** Removes a watch. Returns whether it was present. */
-    boolean remove(Watch watch) {
+    boolean remove(OpenWatch watch) {
         var group = groups.get(watch.selection());
         if (group == null || !group.remove(watch)) {
             return false;
@@ -102,12 +102,12 @@ final class WatchGroups {
         return groups.size();
     }
 
-    List<Watch> all() {
+    List<OpenWatch> all() {
         return groups.values().stream().flatMap(Set::stream).toList();
     }
 
     /** A copy of the watches with this selection, so that the caller can add or remove watches while iterating. */
-    List<Watch> with(Selection selection) {
+    List<OpenWatch> with(Selection selection) {
         return List.copyOf(groups.getOrDefault(selection, Set.of()));
     }
 

@@ -19,10 +19,10 @@ public final class WatchStream implements AutoCloseable {
 
     // The fields below are used only by the loop of Watches.
 
-    private final Map<Long, Watch> byId = new TreeMap<>();
+    private final Map<Long, OpenWatch> byId = new TreeMap<>();
 
     /** Watches with events that the client does not accept yet. */
-    private final Set<Watch> blocked = new LinkedHashSet<>();
+    private final Set<OpenWatch> blocked = new LinkedHashSet<>();
 
     private long lastId = -1;
 
@@ -71,11 +71,11 @@ public final class WatchStream implements AutoCloseable {
         subscriber.send(response.build().toByteString());
     }
 
-    Map<Long, Watch> byId() {
+    Map<Long, OpenWatch> byId() {
         return byId;
     }
 
-    Set<Watch> blocked() {
+    Set<OpenWatch> blocked() {
         return blocked;
     }
 
@@ -87,7 +87,7 @@ public final class WatchStream implements AutoCloseable {
         return lastId;
     }
 
-    /** Whether {@link Watch#isServedExactlyUpTo} is true for all watches of this stream. */
+    /** Whether {@link OpenWatch#isServedExactlyUpTo} is true for all watches of this stream. */
     boolean isServedExactlyUpTo(long revision) {
         return byId.values().stream().allMatch(watch -> watch.isServedExactlyUpTo(revision));
     }

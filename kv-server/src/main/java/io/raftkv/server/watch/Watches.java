@@ -5,8 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
-import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Loop;
+import io.raftkv.raft.node.Scheduler;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
@@ -71,17 +71,17 @@ public final class Watches implements AutoCloseable {
      * @param headers creates a response header for a revision
      */
     public Watches(
-            Environment environment,
+            Scheduler scheduler,
             MvccStore store,
             long maxEventBytes,
             Settings settings,
             LongFunction<ResponseHeader> headers) {
         this.store = store;
         this.progressInterval = settings.progressInterval();
-        this.open = new OpenWatches(store, settings.limits(), environment::nanoTime, headers, this::removed);
+        this.open = new OpenWatches(store, settings.limits(), scheduler::nanoTime, headers, this::removed);
         this.deliveries = new Deliveries(store, open, maxEventBytes, settings.maxFragmentBytes(), headers);
-        this.progressAt = environment.nanoTime() + progressInterval.toNanos();
-        this.loop = environment.newLoop("watches", this::run);
+        this.progressAt = scheduler.nanoTime() + progressInterval.toNanos();
+        this.loop = scheduler.newLoop("watches", this::run);
         store.onChange(this::wakeForNews);
         // Until the first stream. With many keyspaces, copying these events is much of the garbage collector's work.
         store.keepRecentEvents(false);
@@ -202,7 +202,7 @@ public final class Watches implements AutoCloseable {
         return wasOpen;
     }
 
-    private void removed(Watch watch) {
+    private void removed(OpenWatch watch) {
         deliveries.remove(watch);
     }
 }

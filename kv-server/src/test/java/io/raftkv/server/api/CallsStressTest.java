@@ -10,6 +10,8 @@ import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.server.Race;
+import io.raftkv.server.api.admission.HeldCall;
+import io.raftkv.server.api.admission.OpenCalls;
 import io.raftkv.server.config.ClientLimits;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -66,7 +68,7 @@ class CallsStressTest {
     /** An open call, as gRPC and as its service see it. */
     private record Open(OpenCalls calls, Call outer, ServerCall<PutRequest, PutResponse> inner) {
         static Open create() {
-            var calls = new OpenCalls(new CallLimit(ClientLimits.DEFAULTS));
+            var calls = new OpenCalls(ClientLimits.DEFAULTS, "clients");
             var outer = new Call();
             var inner = new AtomicReference<ServerCall<PutRequest, PutResponse>>();
             calls.interceptCall(outer, new Metadata(), (call, headers) -> {

@@ -10,17 +10,18 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest.SortOrder;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.RangeStreamResponse;
 import io.raftkv.server.SimulatedMember;
+import io.raftkv.server.kv.RangeParts;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams a range of several parts. {@link ChargedCallsTest} checks their memory. */
+/** Streams a range of several parts. {@link io.raftkv.server.api.port.ChargedCallsTest} checks their memory. */
 class RangeStreamTest {
     private static final int KEYS = 2_000;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[3_500]);
 
     private final SimulatedMember member = new SimulatedMember();
-    private final KvService service = new KvService(member.replicated());
+    private final KvService service = new KvService(member.replicated(), RangeParts.PART_BYTES);
     private final TestCall<RangeStreamResponse> call = new TestCall<>();
 
     @BeforeEach

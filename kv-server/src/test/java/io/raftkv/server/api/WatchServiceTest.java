@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -21,6 +22,8 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
 import io.raftkv.client.proto.v3electionpb.LeaderRequest;
 import io.raftkv.client.proto.v3electionpb.LeaderResponse;
+import io.raftkv.server.api.admission.LeaderRequired;
+import io.raftkv.server.api.admission.OpenCalls;
 import io.raftkv.server.config.ClientLimits;
 import io.raftkv.server.lock.SimulatedLocks;
 import java.net.InetSocketAddress;
@@ -50,10 +53,11 @@ class WatchServiceTest {
         watches.register(meters);
         leaderRequired = new LeaderRequired(cluster.member().environment(), () -> hasLeader, PATIENCE);
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                .addService(leaderRequired.on(new WatchService(watches)))
-                .addService(
-                        leaderRequired.on(new ElectionService(cluster.waiting(), new ResponseHeaders(1, 1, () -> 1))))
-                .intercept(new OpenCalls(new CallLimit(ClientLimits.DEFAULTS)))
+                .addService(ServerInterceptors.intercept(new WatchService(watches), leaderRequired.unless(() -> false)))
+                .addService(ServerInterceptors.intercept(
+                        new ElectionService(cluster.waiting(), new ResponseHeaders(1, 1, () -> 1)),
+                        leaderRequired.unless(() -> false)))
+                .intercept(new OpenCalls(ClientLimits.DEFAULTS, "clients"))
                 .build()
                 .start();
         var headers = new Metadata();

@@ -19,7 +19,7 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import io.raftkv.server.config.AuditSettings;
 import io.raftkv.server.mvcc.Interval;
-import io.raftkv.server.observe.Client;
+import io.raftkv.server.observe.ClientIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AuditLogTest {
 
-    private static final Client CLIENT = new Client(null, "", "shop");
+    private static final ClientIdentity CLIENT = new ClientIdentity(null, "", "shop");
 
     @TempDir
     Path directory;
@@ -44,7 +44,7 @@ class AuditLogTest {
         var reading = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestRange(range("a")))
                 .build();
-        Call[] calls = {call("Range", range("a")), call("Txn", reading), call("Put", put("a"))};
+        AuditedCall[] calls = {call("Range", range("a")), call("Txn", reading), call("Put", put("a"))};
 
         assertThat(recorded("changes", List.of(), calls))
                 .singleElement()
@@ -69,7 +69,8 @@ class AuditLogTest {
                 .build();
         var selected = List.of(new Interval(bytes("b"), bytes("c")));
 
-        var lines = recorded("changes", selected, new Call(CLIENT, "Txn", txn, response, "OK", ""), call("Txn", txn));
+        var lines = recorded(
+                "changes", selected, new AuditedCall(CLIENT, "Txn", txn, response, "OK", ""), call("Txn", txn));
 
         assertThat(lines).allMatch(line -> line.length() < 50_000, "is short").hasSize(2);
         assertThat(lines.getFirst()).contains("{'method':'Put','key':'b'}", "'omitted':49000");
@@ -110,7 +111,8 @@ class AuditLogTest {
                         .setResponseDeleteRange(DeleteRangeResponse.newBuilder().setDeleted(2)))
                 .build();
 
-        var lines = recorded("changes", List.of(), new Call(CLIENT, "Txn", txn, response, "OK", ""), call("Txn", txn));
+        var lines = recorded(
+                "changes", List.of(), new AuditedCall(CLIENT, "Txn", txn, response, "OK", ""), call("Txn", txn));
 
         assertThat(lines.getFirst())
                 .isEqualTo("{'time':'1970-01-01T00:00:00.000Z','certificate':'shop','address':'','method':'Txn',"
@@ -175,7 +177,7 @@ class AuditLogTest {
                         line -> assertThat(line).contains("kept"));
     }
 
-    private List<String> recorded(String methods, List<Interval> keys, Call... calls) throws IOException {
+    private List<String> recorded(String methods, List<Interval> keys, AuditedCall... calls) throws IOException {
         var path = Files.createTempFile(directory, "audit", "");
         try (var log = open(new AuditSettings(path, 1 << 20, 1, Set.of(methods), keys))) {
             List.of(calls).forEach(log::record);
@@ -189,8 +191,8 @@ class AuditLogTest {
         return AuditLog.open(settings, Set.of("Range"), InstantSource.fixed(Instant.EPOCH));
     }
 
-    private static Call call(String method, Message request) {
-        return new Call(CLIENT, method, request, null, "Canceled", "");
+    private static AuditedCall call(String method, Message request) {
+        return new AuditedCall(CLIENT, method, request, null, "Canceled", "");
     }
 
     private static RangeRequest range(String key) {

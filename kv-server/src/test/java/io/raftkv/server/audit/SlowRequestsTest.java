@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.server.LoggedLines;
 import io.raftkv.server.config.RequestLogs;
 import io.raftkv.server.kv.RequestTimes.Stage;
-import io.raftkv.server.observe.Client;
+import io.raftkv.server.observe.ClientIdentity;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -59,7 +59,7 @@ class SlowRequestsTest {
 
     private void check(String method, Stage stage, long millis) {
         slow.check(
-                new Call(new Client(null, "patient", ""), method, null, null, "OK", ""),
+                new AuditedCall(new ClientIdentity(null, "patient", ""), method, null, null, "OK", ""),
                 Map.of(stage, millis * 1_000_000));
     }
 }

@@ -27,7 +27,7 @@ class MemoryBudgetTest {
         time.freezeTime();
     }
 
-    private Account connect(String name) {
+    private MemoryAccount connect(String name) {
         return budget.open(name, PATIENCE, () -> closed.add(name));
     }
 
@@ -39,7 +39,7 @@ class MemoryBudgetTest {
     }
 
     /** Opens calls of one MiB as long as the account gets them. */
-    private static List<Charge> fill(Account account) {
+    private static List<Charge> fill(MemoryAccount account) {
         var charges = new ArrayList<Charge>();
         for (var charge = account.open(); charge.tryAcquire(MIB); charge = account.open()) {
             charges.add(charge);
@@ -200,14 +200,14 @@ class MemoryBudgetTest {
         var reading = unread("reading", 120 * MIB);
         var unused = connect("ordinary").open().acquire(100 * MIB, Charge.NO_TIMEOUT);
 
-        for (int i = 0; i < 2 * Account.PATIENCE_FOR_ONE_CALL; i++) {
-            reading.account().progress(Account.PROGRESS_BYTES);
+        for (int i = 0; i < 2 * MemoryAccount.PATIENCE_FOR_ONE_CALL; i++) {
+            reading.account().progress(MemoryAccount.PROGRESS_BYTES);
             pass(Duration.ofSeconds(1));
         }
         assertThat(closed).isEmpty();
 
-        for (int i = 0; i < Account.PATIENCE_FOR_ONE_CALL; i++) {
-            reading.account().progress(Account.PROGRESS_BYTES);
+        for (int i = 0; i < MemoryAccount.PATIENCE_FOR_ONE_CALL; i++) {
+            reading.account().progress(MemoryAccount.PROGRESS_BYTES);
             pass(Duration.ofSeconds(1));
         }
         assertThat(closed).containsExactly("reading");

@@ -43,9 +43,9 @@ class ServerCommandTest {
         assertThat(config.cluster().token()).isEqualTo("etcd-cluster");
         assertThat(config.timers().heartbeatInterval()).isEqualTo(Duration.ofMillis(100));
         assertThat(config.timers().electionTimeout()).isEqualTo(Duration.ofSeconds(1));
-        assertThat(config.limits()).isEqualTo(ServerConfig.Limits.DEFAULTS);
+        assertThat(config.limits()).isEqualTo(RequestLimits.DEFAULTS);
         assertThat(config.logKeeping()).isEqualTo(ServerConfig.LogKeeping.DEFAULTS);
-        assertThat(config.cluster().start()).isEqualTo(ServerConfig.Start.NEW);
+        assertThat(config.cluster().start()).isEqualTo(ClusterStart.NEW);
         assertThat(config.metricsUrls()).isEmpty();
         assertThat(config.logLevel()).isEqualTo(LogLevel.INFO);
         assertThat(config.faultInjection()).isEqualTo(ServerConfig.FaultInjection.DISABLED);
@@ -122,21 +122,23 @@ class ServerCommandTest {
                         new PeerSecurity.Plaintext(),
                         new ClientSecurity.Plaintext(),
                         ClientConnections.DEFAULTS,
-                        new ServerConfig.InitialCluster(
+                        new InitialCluster(
                                 List.of(
                                         new InitialMember("n1", new Url("10.0.0.1", 2380)),
                                         new InitialMember("n2", new Url("10.0.0.2", 2380))),
                                 "tests",
-                                ServerConfig.Start.EXISTING),
-                        new ServerConfig.Timers(Duration.ofMillis(20), Duration.ofMillis(200)),
-                        new ServerConfig.Limits(7, 1000, 2),
+                                ClusterStart.EXISTING),
+                        new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200)),
+                        new RequestLimits(7, 1000, 2),
                         new ServerConfig.LogKeeping(10, 3),
                         List.of(new Url("localhost", 9090)),
                         LogLevel.DEBUG,
                         ServerConfig.FaultInjection.ENABLED,
                         ServerConfig.Upkeep.DEFAULTS,
-                        ServerConfig.Auth.DEFAULTS,
-                        Path.of("steps.trace")));
+                        AuthSettings.DEFAULTS,
+                        Path.of("steps.trace"),
+                        RequestLogs.DEFAULTS,
+                        KeyspaceSettings.DEFAULTS));
     }
 
     @Test
@@ -206,7 +208,7 @@ class ServerCommandTest {
         var config = parse(Map.of(), "--initial-cluster-state=auto", "--rebuild-from-peers=auto", "--rebuild-delay=5s");
 
         assertThat(config.cluster().start())
-                .isEqualTo(new ServerConfig.Start.RebuildingIfLost(ServerConfig.Start.AUTO, Duration.ofSeconds(5)));
+                .isEqualTo(new ClusterStart.RebuildingIfLost(ClusterStart.AUTO, Duration.ofSeconds(5)));
     }
 
     @Test
@@ -220,7 +222,7 @@ class ServerCommandTest {
         assertThat(parse(Map.of(), "--rebuild-from-peers=f00d", "--initial-cluster-state=existing")
                         .cluster()
                         .start())
-                .isEqualTo(new ServerConfig.Start.Rebuilding(0xf00d));
+                .isEqualTo(new ClusterStart.Rebuilding(0xf00d));
         assertThatThrownBy(() -> parse(Map.of("RAFTKV_REBUILD_FROM_PEERS", "true")))
                 .hasMessageStartingWith("--rebuild-from-peers 'true': expected the hexadecimal id");
     }
@@ -241,7 +243,7 @@ class ServerCommandTest {
 
     @Test
     void tokensAreThoseOfEtcdsFlag() {
-        assertThat(parse(Map.of()).auth()).isEqualTo(ServerConfig.Auth.DEFAULTS);
+        assertThat(parse(Map.of()).auth()).isEqualTo(AuthSettings.DEFAULTS);
         assertThat(parse(Map.of(), "--auth-token-ttl=60").auth().tokens())
                 .isEqualTo(new TokenSettings.Simple(Duration.ofMinutes(1)));
         assertThat(parse(Map.of(), "--auth-token=jwt,pub-key=a.crt,priv-key=a.key,sign-method=RS256,ttl=10m")
@@ -453,7 +455,7 @@ class ServerCommandTest {
 
         var config = parse(Map.of(), "--config-file=" + file);
 
-        assertThat(config.limits()).isEqualTo(new ServerConfig.Limits(7, 1000, 10));
+        assertThat(config.limits()).isEqualTo(new RequestLimits(7, 1000, 10));
         assertThat(config.faultInjection()).isEqualTo(ServerConfig.FaultInjection.ENABLED);
     }
 

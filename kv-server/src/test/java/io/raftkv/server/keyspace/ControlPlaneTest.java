@@ -13,7 +13,7 @@ import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.proto.MemberAttributes;
 import java.nio.ByteBuffer;
@@ -111,7 +111,7 @@ class ControlPlaneTest {
                 machines.cluster.node(1), machines.site(1).store, new RequestChecker(128), 4_096, Runnable::run);
         machines.await(store.remember(MemberAttributes.newBuilder()
                 .setId(2)
-                .setLevel(CommonLevel.AUTH)
+                .setLevel(ClusterVersion.AUTH)
                 .build()));
 
         assertThatThrownBy(() -> machines.add("a", 3)).hasMessageContaining("does not support keyspaces");
@@ -119,7 +119,7 @@ class ControlPlaneTest {
 
         machines.await(store.remember(MemberAttributes.newBuilder()
                 .setId(2)
-                .setLevel(CommonLevel.KEYSPACES)
+                .setLevel(ClusterVersion.KEYSPACES)
                 .build()));
         machines.add("a", 3);
         assertThatThrownBy(() -> machines.admin(admin -> admin.set(resize("a", 1))))

@@ -255,12 +255,12 @@ class PlannerTest {
             return new Layout(catalog, names);
         }
 
-        Plan plan() {
+        PlacementPlan plan() {
             return Planner.plan(layout(), group -> true, Planner.COPIES_AT_ONCE);
         }
 
         List<String> notes() {
-            return plan().notes().stream().map(Plan.Note::toString).toList();
+            return plan().notes().stream().map(PlacementPlan.Note::toString).toList();
         }
 
         List<Long> machinesOf(String name) {

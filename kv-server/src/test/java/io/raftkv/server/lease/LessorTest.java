@@ -6,7 +6,7 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.server.ManualEnvironment;
-import io.raftkv.server.mvcc.Lease;
+import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.LeaseJudgement;
 import java.time.Duration;
@@ -53,8 +53,8 @@ class LessorTest {
         }
     }
 
-    private static Lease lease(long id, long renewedAt) {
-        return new Lease(id, TTL, renewedAt, 0);
+    private static StoredLease lease(long id, long renewedAt) {
+        return new StoredLease(id, TTL, renewedAt, 0);
     }
 
     private List<LeaseJudgement> expired() {
@@ -173,8 +173,8 @@ class LessorTest {
 
     @Test
     void remainingTimeOfLongLeasesIsRecordedRegularly() {
-        lessor.recorded(new Lease(7, 3_600, 1, 0));
-        lessor.recorded(new Lease(8, 60, 1, 0));
+        lessor.recorded(new StoredLease(7, 3_600, 1, 0));
+        lessor.recorded(new StoredLease(8, 60, 1, 0));
         letPass(5 * 60 + 1);
 
         assertThat(proposed.stream()

@@ -16,8 +16,9 @@ class ClusterFileTest {
 
     @Test
     void whatIsWrittenIsRead() {
-        var members = Layout.likeEtcd(3);
-        var state = ClusterState.stopped(members).with(members.get(1), new ServerProcess(4_711, 1_795_000_000_000L));
+        var members = LocalLayout.likeEtcd(3);
+        var state =
+                LocalClusterState.stopped(members).with(members.get(1), new LocalProcess(4_711, 1_795_000_000_000L));
         var file = new ClusterFile(directory.resolve("new"));
         assertThat(file.read()).isEmpty();
 
@@ -39,20 +40,20 @@ class ClusterFileTest {
 
     @Test
     void aProcessIdThatSomebodyElseHasNowIsNotOurServer() {
-        var me = ServerProcess.of(ProcessHandle.current());
+        var me = LocalProcess.of(ProcessHandle.current());
 
         assertThat(me.isAlive()).isTrue();
-        assertThat(new ServerProcess(me.pid(), me.startedAt() - 3_600_000).isAlive())
+        assertThat(new LocalProcess(me.pid(), me.startedAt() - 3_600_000).isAlive())
                 .isFalse();
-        assertThat(new ServerProcess(Integer.MAX_VALUE, me.startedAt()).isAlive())
+        assertThat(new LocalProcess(Integer.MAX_VALUE, me.startedAt()).isAlive())
                 .isFalse();
     }
 
     @Test
     void serversInOneProcessRunAndCannotBeEndedOneByOne() {
-        var members = Layout.likeEtcd(3);
+        var members = LocalLayout.likeEtcd(3);
         var file = new ClusterFile(directory);
-        file.write(ClusterState.inThisProcess(members));
+        file.write(LocalClusterState.inThisProcess(members));
         var cluster = new ProcessCluster(file, new ServerLauncher(directory.resolve("none")), System.out);
 
         assertThat(members).allMatch(cluster.state()::isAlive);
@@ -64,7 +65,7 @@ class ClusterFileTest {
 
     @Test
     void serversAreNamedByNameOrNumber() {
-        var state = ClusterState.stopped(Layout.likeEtcd(3));
+        var state = LocalClusterState.stopped(LocalLayout.likeEtcd(3));
 
         assertThat(state.member("2")).isEqualTo(state.member("n2"));
         assertThatThrownBy(() -> state.member("4")).hasMessage("there is no server '4', only n1, n2, n3");

@@ -15,13 +15,13 @@ class ElectionTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("boss");
 
     private final SimulatedLocks locks = new SimulatedLocks();
-    private final Line line = locks.line();
+    private final LockQueue line = locks.line();
     private final Watcher watcher = new Watcher();
 
     /** Records the reported leaders. */
-    private final class Watcher implements Observation.Observer {
+    private final class Watcher implements LeaderObservation.Observer {
         private final List<String> told = new ArrayList<>();
-        private final Observation observation = new Observation(line, NAME, this);
+        private final LeaderObservation observation = new LeaderObservation(line, NAME, this);
         private boolean isReady = true;
 
         @Override
@@ -41,11 +41,11 @@ class ElectionTest {
         }
     }
 
-    private Place stand(long lease, String value) {
+    private QueueEntry stand(long lease, String value) {
         return locks.await(line.join(NAME, lease, ByteString.copyFromUtf8(value)));
     }
 
-    private void proclaim(Place place, long lease, String value) {
+    private void proclaim(QueueEntry place, long lease, String value) {
         locks.await(line.setValue(place, lease, ByteString.copyFromUtf8(value)));
     }
 

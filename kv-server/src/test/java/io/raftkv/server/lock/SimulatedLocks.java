@@ -9,9 +9,9 @@ import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.server.SimulatedMember;
-import io.raftkv.server.lease.Leases;
+import io.raftkv.server.lease.LeaseRequests;
 import io.raftkv.server.lease.Lessor;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;
@@ -28,8 +28,8 @@ public final class SimulatedLocks {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private final SimulatedMember member = new SimulatedMember();
-    private final Leases leases;
-    private final Waiting waiting;
+    private final LeaseRequests leases;
+    private final Waiters waiting;
 
     public SimulatedLocks() {
         var replicated = member.replicated();
@@ -46,25 +46,25 @@ public final class SimulatedLocks {
                 request -> replicated.propose(request, Message.class),
                 ELECTION_TIMEOUT);
         member.store().listenToLeases(lessor);
-        leases = new Leases(
+        leases = new LeaseRequests(
                 replicated,
                 member.store(),
-                new CommonLevel(member.node(), replicated),
+                new ClusterVersion(member.node(), replicated),
                 lessor,
                 member.simulation().random("leases"),
                 ELECTION_TIMEOUT);
-        waiting = new Waiting(new Line(replicated, watches), leases);
+        waiting = new Waiters(new LockQueue(replicated, watches), leases);
     }
 
     public SimulatedMember member() {
         return member;
     }
 
-    public Waiting waiting() {
+    public Waiters waiting() {
         return waiting;
     }
 
-    Line line() {
+    LockQueue line() {
         return waiting.line();
     }
 
@@ -79,7 +79,7 @@ public final class SimulatedLocks {
     }
 
     /** Requests a lock for a client. When this returns, the client has its place in the line. */
-    Waiting.Turn ask(String name, long lease) {
+    Waiters.Turn ask(String name, long lease) {
         var turn = waiting.begin(ByteString.copyFromUtf8(name), lease, ByteString.EMPTY);
         settle();
         return turn;
@@ -88,7 +88,8 @@ public final class SimulatedLocks {
     /** The keys of all clients in the line for a lock. */
     List<String> keys(String name) {
         return await(member.replicated()
-                        .range(Line.everybody(ByteString.copyFromUtf8(name)).build()))
+                        .range(LockQueue.everybody(ByteString.copyFromUtf8(name))
+                                .build()))
                 .getKvsList()
                 .stream()
                 .map(KeyValue::getKey)

@@ -106,7 +106,7 @@ class MemberFileTest {
         return new MemberFile(directory.resolve("data"));
     }
 
-    private static Member member(long id, String name, String... peerUrls) {
-        return new Member(id, name, List.of(peerUrls), List.of(), Member.Role.VOTER);
+    private static ClusterMember member(long id, String name, String... peerUrls) {
+        return new ClusterMember(id, name, List.of(peerUrls), List.of(), ClusterMember.Role.VOTER);
     }
 }

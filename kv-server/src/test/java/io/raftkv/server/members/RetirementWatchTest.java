@@ -13,7 +13,7 @@ class RetirementWatchTest {
     private final SimulatedMember member = new SimulatedMember();
     private final LongSupplier clock = member.environment()::nanoTime;
     private final RetirementWatch watch = new RetirementWatch(
-            member.node(), member.store(), new Handover(member.node(), clock, Duration.ofSeconds(1)), clock);
+            member.node(), member.store(), new LeaderTransfer(member.node(), clock, Duration.ofSeconds(1)), clock);
 
     @Test
     void memberRetiresWhenItsRemovalIsAnnouncedAndReturnsIfNoneFollows() {

@@ -35,11 +35,15 @@ class RosterTest {
 
         assertThat(roster.members())
                 .containsExactly(
-                        new Member(
-                                1, "n1", List.of("http://a:1", "http://a:2"), List.of("http://a:9"), Member.Role.VOTER),
-                        new Member(2, "", List.of("http://b:1"), List.of(), Member.Role.LEARNER),
-                        new Member(3, "", List.of("http://c:1"), List.of(), Member.Role.JOINING),
-                        new Member(-1, "founder", List.of("http://z:1"), List.of(), Member.Role.VOTER));
+                        new ClusterMember(
+                                1,
+                                "n1",
+                                List.of("http://a:1", "http://a:2"),
+                                List.of("http://a:9"),
+                                ClusterMember.Role.VOTER),
+                        new ClusterMember(2, "", List.of("http://b:1"), List.of(), ClusterMember.Role.LEARNER),
+                        new ClusterMember(3, "", List.of("http://c:1"), List.of(), ClusterMember.Role.JOINING),
+                        new ClusterMember(-1, "founder", List.of("http://z:1"), List.of(), ClusterMember.Role.VOTER));
         assertThat(roster.started()).containsExactly(1L);
     }
 

@@ -146,7 +146,7 @@ class AnswersTest {
         return request.addSuccess(op(put("written", "v")));
     }
 
-    private static final class Room implements AnswerRoom {
+    private static final class Room implements ResponseLimit {
         private long left;
 
         Room(long left) {

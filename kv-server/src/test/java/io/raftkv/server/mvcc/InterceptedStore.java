@@ -3,14 +3,14 @@ package io.raftkv.server.mvcc;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 
 /** Lets a test act before or after each call of a store, and of its views, transactions and cursors. */
 final class InterceptedStore {
-    private static final Set<Class<?>> PARTS = Set.of(ReadView.class, Transaction.class, Cursor.class);
+    private static final Set<Class<?>> PARTS = Set.of(ReadView.class, StoreTransaction.class, Cursor.class);
 
     /** Receives the name of the called method. What it throws reaches the caller. */
     interface Action {

@@ -80,7 +80,7 @@ class RangePartTest {
     @Test
     void writesBetweenTwoPartsAreNotSeen() throws KvException {
         var before = store.range(everything()).getKvsList();
-        var first = store.store.rangePart(everything().build(), Caller.MEMBER, PART_BYTES, AnswerRoom.UNLIMITED);
+        var first = store.store.rangePart(everything().build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED);
         store.put("key-49", "later");
         store.put("key-50", "later");
         store.delete(Requests.delete("key-20", "key-40"));
@@ -92,7 +92,7 @@ class RangePartTest {
 
     @Test
     void partOfACompactedRevisionIsRefused() throws KvException {
-        var first = store.store.rangePart(everything().build(), Caller.MEMBER, PART_BYTES, AnswerRoom.UNLIMITED);
+        var first = store.store.rangePart(everything().build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED);
         store.put("key-00", "later");
         store.compact(store.revision());
 
@@ -131,14 +131,14 @@ class RangePartTest {
     private List<RangePart> parts(RangeRequest request) throws KvException {
         var parts = new ArrayList<RangePart>();
         for (var rest = request; rest != null; rest = parts.getLast().rest()) {
-            parts.add(store.store.rangePart(rest, Caller.MEMBER, PART_BYTES, AnswerRoom.UNLIMITED));
+            parts.add(store.store.rangePart(rest, Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED));
         }
         return parts;
     }
 
     private void assertRefused(RangeRequest.Builder request, KvError error) {
-        assertThatThrownBy(
-                        () -> store.store.rangePart(request.build(), Caller.MEMBER, PART_BYTES, AnswerRoom.UNLIMITED))
+        assertThatThrownBy(() ->
+                        store.store.rangePart(request.build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED))
                 .isInstanceOfSatisfying(
                         KvException.class,
                         refused -> assertThat(refused.error()).isEqualTo(error));

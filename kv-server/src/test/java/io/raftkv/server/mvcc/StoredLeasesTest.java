@@ -36,13 +36,13 @@ class StoredLeasesTest {
             batch.judge(judgement(1, 0));
             batch.commit(4);
         }
-        assertThat(store.lease(LEASE)).isEqualTo(new Lease(LEASE, TTL, 2, 0));
+        assertThat(store.lease(LEASE)).isEqualTo(new StoredLease(LEASE, TTL, 2, 0));
 
         try (var batch = store.newBatch()) {
             batch.judge(judgement(2, 3));
             batch.commit(5);
         }
-        assertThat(store.lease(LEASE)).isEqualTo(new Lease(LEASE, TTL, 2, 3));
+        assertThat(store.lease(LEASE)).isEqualTo(new StoredLease(LEASE, TTL, 2, 3));
 
         try (var batch = store.newBatch()) {
             batch.judge(judgement(2, 0));
@@ -145,7 +145,7 @@ class StoredLeasesTest {
         private final List<Long> ids = new ArrayList<>();
 
         @Override
-        public synchronized void recorded(Lease lease) {
+        public synchronized void recorded(StoredLease lease) {
             ids.add(lease.id());
         }
 
@@ -155,7 +155,7 @@ class StoredLeasesTest {
         }
 
         @Override
-        public synchronized void replaced(List<Lease> leases) {
+        public synchronized void replaced(List<StoredLease> leases) {
             ids.clear();
             leases.forEach(this::recorded);
         }

@@ -52,7 +52,7 @@ class BusiestClientsTest {
                 .toList();
     }
 
-    private static Client client(int port, String user) {
-        return new Client(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), user, "");
+    private static ClientIdentity client(int port, String user) {
+        return new ClientIdentity(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), user, "");
     }
 }

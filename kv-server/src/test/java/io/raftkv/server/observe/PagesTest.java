@@ -131,7 +131,7 @@ class PagesTest {
 
     /** A member whose results are chosen by the test. */
     private record Member(Health local, CompletableFuture<Health> linearizable, Health shortage, Health voter)
-            implements HealthCheck {
+            implements HealthProbe {
         /** A member that works by itself. */
         Member(CompletableFuture<Health> linearizable, Health shortage, Health voter) {
             this(Health.GOOD, linearizable, shortage, voter);

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.server.backup.TestSnapshots;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.rocksdb.RocksStore;
@@ -67,8 +67,8 @@ class EtcdSnapshotIT {
                 var back = new MvccStore(rocks);
                 assertThat(back.hash(0).hash()).isEqualTo(hash);
                 assertThat(back.state().revision()).isEqualTo(store.state().revision() + 1);
-                assertThat(back.keysOf(5, Caller.MEMBER, AnswerRoom.UNLIMITED))
-                        .hasSize(store.keysOf(5, Caller.MEMBER, AnswerRoom.UNLIMITED)
+                assertThat(back.keysOf(5, Caller.MEMBER, ResponseLimit.UNLIMITED))
+                        .hasSize(store.keysOf(5, Caller.MEMBER, ResponseLimit.UNLIMITED)
                                         .size()
                                 + 1);
             }

@@ -10,7 +10,7 @@ import io.raftkv.client.proto.etcdserverpb.AuthUserAddRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.catalog.Changes;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.MemberAttributes;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LoggedCallerTest {
 
     private final SimulatedMember member = new SimulatedMember();
-    private final CommonLevel level = new CommonLevel(member.node(), member.replicated());
+    private final ClusterVersion level = new ClusterVersion(member.node(), member.replicated());
 
     static Stream<InternalRequest> requests() {
         var alarm = AlarmRequest.newBuilder()
@@ -85,7 +85,7 @@ class LoggedCallerTest {
     @ParameterizedTest
     @MethodSource("requests")
     void duringAnUpgradeNoEntryIsLoggedThatOnlySomeMembersWouldRefuse(InternalRequest request) {
-        var earlier = MemberAttributes.newBuilder().setId(1).setLevel(CommonLevel.KEYSPACE_SETTINGS);
+        var earlier = MemberAttributes.newBuilder().setId(1).setLevel(ClusterVersion.KEYSPACE_SETTINGS);
         member.await(member.replicated().remember(earlier.build()));
         long before = member.store().state().appliedIndex();
 

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
-import io.raftkv.server.mvcc.Lease;
 import io.raftkv.server.mvcc.NaiveModel;
 import io.raftkv.server.mvcc.Requests;
+import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.mvcc.Steps;
 import io.raftkv.server.mvcc.Steps.Step;
 import io.raftkv.server.mvcc.StoreState;
+import io.raftkv.server.mvcc.StoredLease;
 import io.raftkv.server.mvcc.TestStore;
 import io.raftkv.server.mvcc.Transfer;
 import io.raftkv.server.rights.Caller;
@@ -128,10 +128,10 @@ class MvccStorePropertyTest {
                     .isEqualTo(new StoreState(model.revision(), model.compacted(), log.size(), model.format()));
             for (MvccStore store : List.of(inMemory, onDisk)) {
                 assertThat(store.leases())
-                        .extracting(Lease::id, Lease::renewedAt)
+                        .extracting(StoredLease::id, StoredLease::renewedAt)
                         .isEqualTo(model.leases());
-                for (Lease lease : store.leases()) {
-                    assertThat(answer(() -> store.keysOf(lease.id(), Caller.MEMBER, AnswerRoom.UNLIMITED)))
+                for (StoredLease lease : store.leases()) {
+                    assertThat(answer(() -> store.keysOf(lease.id(), Caller.MEMBER, ResponseLimit.UNLIMITED)))
                             .isEqualTo(model.keysOf(lease.id()));
                 }
             }

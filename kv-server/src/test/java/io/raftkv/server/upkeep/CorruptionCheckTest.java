@@ -9,7 +9,7 @@ import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.server.SimulatedMember;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvHash;
 import java.time.Duration;
@@ -24,7 +24,7 @@ class CorruptionCheckTest {
 
     private final SimulatedMember member = new SimulatedMember();
     private final Alarms alarms =
-            new Alarms(member.replicated(), member.store(), new CommonLevel(member.node(), member.replicated()));
+            new Alarms(member.replicated(), member.store(), new ClusterVersion(member.node(), member.replicated()));
 
     @Test
     void differenceRaisesTheAlarmWhichStopsWritesButNotReads() {
@@ -37,7 +37,7 @@ class CorruptionCheckTest {
 
         assertThat(member.store().alarms().list())
                 .containsExactly(AlarmMember.newBuilder()
-                        .setMemberID(Comparison.UNKNOWN)
+                        .setMemberID(HashComparison.UNKNOWN)
                         .setAlarm(AlarmType.CORRUPT)
                         .build());
         assertThat(member.refusal(member.replicated().put(request()))).isEqualTo(KvError.CORRUPT);

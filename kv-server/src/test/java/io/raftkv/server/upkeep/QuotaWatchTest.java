@@ -15,7 +15,7 @@ import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.kv.ReplicatedStore;
-import io.raftkv.server.members.CommonLevel;
+import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.RequestChecker;
 import io.raftkv.server.rights.Caller;
@@ -32,7 +32,7 @@ class QuotaWatchTest {
 
     private final SimulatedMember member = new SimulatedMember(QUOTA);
     private final Alarms alarms =
-            new Alarms(member.replicated(), member.store(), new CommonLevel(member.node(), member.replicated()));
+            new Alarms(member.replicated(), member.store(), new ClusterVersion(member.node(), member.replicated()));
     private final QuotaWatch watch = new QuotaWatch(member.store(), member.quota(), alarms, 1);
 
     @BeforeEach

@@ -7,8 +7,8 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.NetUtil;
-import io.raftkv.server.budget.Account;
 import io.raftkv.server.budget.Charge;
+import io.raftkv.server.budget.MemoryAccount;
 import io.raftkv.server.budget.MemoryBudget;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The first handler of a client's connection. It has the connection's {@link Account}, and charges what waits for the
+ * The first handler of a client's connection. It has the connection's {@link MemoryAccount}, and charges what waits for the
  * socket. Belongs to the event loop.
  */
 public final class ChargedConnection extends ChannelDuplexHandler {
@@ -27,19 +27,19 @@ public final class ChargedConnection extends ChannelDuplexHandler {
     /** For a client to answer what a late event loop has only just sent. */
     private static final Duration ROUND_TRIP = Duration.ofMillis(100);
 
-    private final Account account;
+    private final MemoryAccount account;
     private final Charge socket;
     private long unflushedBytes;
     private long pendingBytes;
     private boolean isFollowing;
 
-    private ChargedConnection(Account account) {
+    private ChargedConnection(MemoryAccount account) {
         this.account = account;
         this.socket = account.open();
     }
 
     /** Opens the account of a new connection, and puts its handler before all others, including that of TLS. */
-    public static Account addTo(Channel channel, MemoryBudget budget) {
+    public static MemoryAccount addTo(Channel channel, MemoryBudget budget) {
         var client = channel.remoteAddress() instanceof InetSocketAddress remote
                 ? NetUtil.toSocketAddressString(remote)
                 : "";

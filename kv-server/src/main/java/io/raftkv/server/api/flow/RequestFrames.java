@@ -15,7 +15,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
-import io.raftkv.server.budget.Account;
+import io.raftkv.server.budget.MemoryAccount;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +37,14 @@ public final class RequestFrames extends Http2FrameListenerDecorator {
     /** The connection whose headers are being passed on. gRPC has no other way from a stream to its call. */
     private static final FastThreadLocal<@Nullable RequestFrames> OPENING = new FastThreadLocal<>();
 
-    private final Account account;
+    private final MemoryAccount account;
     private final EventExecutor loop;
     private final int maxMessageBytes;
     private final IntObjectHashMap<Messages> streams = new IntObjectHashMap<>();
     private int opening;
 
     /** Decorates the listener of a connection's gRPC, which refuses messages above {@code maxMessageBytes}. */
-    public RequestFrames(Http2FrameListener grpc, Account account, EventExecutor loop, int maxMessageBytes) {
+    public RequestFrames(Http2FrameListener grpc, MemoryAccount account, EventExecutor loop, int maxMessageBytes) {
         super(grpc);
         this.account = account;
         this.loop = loop;

@@ -1,10 +1,9 @@
 package io.raftkv.server.api.flow;
 
 import io.grpc.Context;
-import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.raftkv.server.budget.Charge;
 import io.raftkv.server.budget.MemoryBudget;
-import io.raftkv.server.mvcc.AnswerRoom;
+import io.raftkv.server.mvcc.ResponseLimit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -62,8 +61,8 @@ public final class ResponseMemory {
         if (memory != null) {
             return memory;
         }
-        var unlimited = new MemoryBudget(Long.MAX_VALUE / 4, ImmediateEventExecutor.INSTANCE);
-        return new ResponseMemory(unlimited.open("", Duration.ZERO, () -> {}).open(), 1, () -> {});
+        return new ResponseMemory(
+                MemoryBudget.unlimited().open("", Duration.ZERO, () -> {}).open(), 1, () -> {});
     }
 
     /** The context in which this is the {@link #current} one. */
@@ -81,13 +80,13 @@ public final class ResponseMemory {
     /**
      * Builds a response. A read that finds no room is abandoned, waits for as much as it seems to need, and is made again.
      *
-     * @param attempt is repeated only if {@link AnswerRoom#take} has failed, which it never calls for a write
+     * @param attempt is repeated only if {@link ResponseLimit#take} has failed, which it never calls for a write
      */
-    public <T> CompletableFuture<T> build(Function<AnswerRoom, CompletableFuture<T>> attempt) {
+    public <T> CompletableFuture<T> build(Function<ResponseLimit, CompletableFuture<T>> attempt) {
         return build(attempt, new Room(0));
     }
 
-    private <T> CompletableFuture<T> build(Function<AnswerRoom, CompletableFuture<T>> attempt, Room room) {
+    private <T> CompletableFuture<T> build(Function<ResponseLimit, CompletableFuture<T>> attempt, Room room) {
         return attempt.apply(room)
                 .whenComplete((response, failure) -> room.finish(failure == null))
                 .exceptionallyCompose(failure -> {
@@ -213,7 +212,7 @@ public final class ResponseMemory {
     }
 
     /** The memory of one attempt to build a response. Used by one thread at a time. */
-    private final class Room implements AnswerRoom {
+    private final class Room implements ResponseLimit {
         private long paid;
         private long used;
         private boolean wasShort;

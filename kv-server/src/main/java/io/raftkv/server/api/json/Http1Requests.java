@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.raftkv.server.budget.Account;
+import io.raftkv.server.budget.MemoryAccount;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +30,7 @@ final class Http1Requests extends ChannelDuplexHandler {
     private static final int IDLE_SECONDS = 300;
 
     private final HttpApi api;
-    private final Account account;
+    private final MemoryAccount account;
     private @Nullable HttpExchange exchange;
 
     /** Whether the current request is complete, and its response is not. */
@@ -38,7 +38,7 @@ final class Http1Requests extends ChannelDuplexHandler {
 
     private @Nullable ChannelPromise closing;
 
-    Http1Requests(HttpApi api, Account account) {
+    Http1Requests(HttpApi api, MemoryAccount account) {
         this.api = api;
         this.account = account;
     }

@@ -14,7 +14,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.HttpConversionUtil;
 import io.raftkv.raft.http2.ServerStreams;
-import io.raftkv.server.budget.Account;
+import io.raftkv.server.budget.MemoryAccount;
 import io.raftkv.server.observe.HttpConnection;
 import io.raftkv.server.observe.HttpEndpoints;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record HttpApi(HttpEndpoints pages, @Nullable JsonMethods methods, int maxMessageBytes) {
 
     /** The handlers for a connection with HTTP/1.1, in order. */
-    public List<ChannelHandler> http1(Account account) {
+    public List<ChannelHandler> http1(MemoryAccount account) {
         return List.of(
                 Http1Requests.readTimeout(HttpConnection.READ_TIMEOUT_SECONDS),
                 new HttpServerCodec(),
@@ -38,7 +38,7 @@ public record HttpApi(HttpEndpoints pages, @Nullable JsonMethods methods, int ma
 
     /** Answers a request on a connection with HTTP/2. */
     public ServerStreams.Request http2(
-            Http2Headers headers, ServerStreams.Response response, Channel connection, Account account) {
+            Http2Headers headers, ServerStreams.Response response, Channel connection, MemoryAccount account) {
         var request = new DefaultHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.GET, headers.path().toString(), new DefaultHttpHeaders());
         try {

@@ -16,8 +16,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.raftkv.raft.http2.ServerStreams;
 import io.raftkv.server.api.flow.ChargedCall;
 import io.raftkv.server.api.flow.RequestGate;
-import io.raftkv.server.budget.Account;
 import io.raftkv.server.budget.Charge;
+import io.raftkv.server.budget.MemoryAccount;
 import io.raftkv.server.observe.HttpConnection;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ final class HttpExchange implements ServerStreams.Request {
     private boolean isComplete;
     private @Nullable JsonCall<?, ?> call;
 
-    HttpExchange(HttpApi api, HttpRequest request, ResponseWriter writer, Channel connection, Account account) {
+    HttpExchange(HttpApi api, HttpRequest request, ResponseWriter writer, Channel connection, MemoryAccount account) {
         this.api = api;
         this.request = request;
         this.writer = writer;

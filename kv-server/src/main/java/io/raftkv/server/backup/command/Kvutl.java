@@ -4,7 +4,7 @@ import io.raftkv.client.ctl.BadUsage;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
-import io.raftkv.server.diagnose.DiagnoseCommand;
+import io.raftkv.server.diagnose.DiagnoseFilesCommand;
 import io.raftkv.server.kubernetes.StatefulSetCommand;
 import io.raftkv.server.observe.Version;
 import java.io.PrintStream;
@@ -51,9 +51,9 @@ public final class Kvutl implements Runnable {
             return CommandLine.ExitCode.USAGE;
         }
         return new CommandLine(new Kvutl())
-                .addSubcommand(new SnapshotCommand(out))
+                .addSubcommand(new SnapshotFileCommand(out))
                 .addSubcommand(new RecoverCommand(out))
-                .addSubcommand(new DiagnoseCommand(out))
+                .addSubcommand(new DiagnoseFilesCommand(out))
                 .addSubcommand(new StatefulSetCommand())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)

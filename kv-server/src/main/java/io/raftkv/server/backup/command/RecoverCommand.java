@@ -2,7 +2,7 @@ package io.raftkv.server.backup.command;
 
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
-import io.raftkv.server.recovery.Recovery;
+import io.raftkv.server.recovery.OfflineRecovery;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,8 +62,8 @@ final class RecoverCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "with --save, give the flags for the new members to 'snapshot restore' instead");
         }
-        var recovery =
-                new Recovery(directories, out::println, spec.commandLine().getErr()::println);
+        var recovery = new OfflineRecovery(
+                directories, out::println, spec.commandLine().getErr()::println);
         if (isDryRun) {
             recovery.dryRun();
             out.println("This was a dry run; nothing was written");

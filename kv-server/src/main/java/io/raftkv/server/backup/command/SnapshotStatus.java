@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.server.backup.Buckets;
 import io.raftkv.server.backup.restore.BackupException;
-import io.raftkv.server.backup.restore.SnapshotFile;
+import io.raftkv.server.backup.restore.BackupFile;
 import io.raftkv.server.bbolt.DamagedFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +35,7 @@ public record SnapshotStatus(int hash, long revision, int keys, long bytes, Stri
      * @throws BackupException if it is damaged or not a snapshot
      */
     public static SnapshotStatus of(Path path) throws BackupException {
-        try (var file = SnapshotFile.open(path)) {
+        try (var file = BackupFile.open(path)) {
             try {
                 file.digest(true);
                 return read(file);
@@ -45,7 +45,7 @@ public record SnapshotStatus(int hash, long revision, int keys, long bytes, Stri
         }
     }
 
-    private static SnapshotStatus read(SnapshotFile file) throws IOException {
+    private static SnapshotStatus read(BackupFile file) throws IOException {
         var database = file.database();
         var crc = new CRC32C();
         var keys = new LiveKeys();

@@ -15,8 +15,8 @@ import io.raftkv.server.catalog.Changes;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.ClusterIdentity;
-import io.raftkv.server.members.Enrolment;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
@@ -148,7 +148,7 @@ public record Restore(
     }
 
     private String digest(Path snapshot) throws BackupException {
-        try (var file = SnapshotFile.open(snapshot)) {
+        try (var file = BackupFile.open(snapshot)) {
             boolean isChecked = digestPolicy == DigestPolicy.REQUIRED;
             if (isChecked && !file.hasDigest()) {
                 throw new BackupException(snapshot + " has no SHA-256 digest at its end: it is incomplete, or a copy of"
@@ -163,7 +163,7 @@ public record Restore(
         var catalog = place(listed, identity);
         boolean isComplete = false;
         try {
-            Enrolment.restore(dataDir, identity);
+            Bootstrap.restore(dataDir, identity);
             StoreRestore.Result result;
             try (var rocks = RocksStore.open(dataDir.resolve("store"))) {
                 result = fill(rocks, first, store, catalog);
@@ -238,7 +238,7 @@ public record Restore(
 
     private static StoreRestore.Result fill(OrderedStore empty, Path snapshot, StoreRestore how, Catalog catalog)
             throws BackupException {
-        try (var file = SnapshotFile.open(snapshot)) {
+        try (var file = BackupFile.open(snapshot)) {
             try {
                 return how.fill(empty, file.database(), catalog);
             } catch (IOException e) {

@@ -70,7 +70,7 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions) {
      * @throws BackupException if the file cannot be used
      */
     public Result fill(OrderedStore empty, Path snapshot, int maxValueBytes) throws BackupException {
-        try (var file = SnapshotFile.open(snapshot)) {
+        try (var file = BackupFile.open(snapshot)) {
             if (!file.hasDigest()) {
                 throw new BackupException(
                         snapshot + " has no SHA-256 digest at its end: it is incomplete, or not a snapshot");

@@ -7,7 +7,7 @@ import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -42,7 +42,7 @@ public final class MemoryStore implements OrderedStore {
     }
 
     @Override
-    public Transaction begin() {
+    public StoreTransaction begin() {
         return new MemoryTransaction(this, current());
     }
 

@@ -2,14 +2,14 @@ package io.raftkv.server.store.memory;
 
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import io.raftkv.server.store.memory.MemoryStore.Contents;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction of a {@link MemoryStore}: its contents when the transaction began, with the transaction's writes. */
-final class MemoryTransaction implements Transaction {
+final class MemoryTransaction implements StoreTransaction {
     private final MemoryStore store;
     private final Contents base;
     private final List<Write> writes = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.raftkv.server.store.rocksdb;
 import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +110,7 @@ final class Region {
     }
 
     /** A new transaction, for the owner or a user. */
-    Transaction begin() {
+    StoreTransaction begin() {
         enter();
         return new RocksTransaction(this);
     }

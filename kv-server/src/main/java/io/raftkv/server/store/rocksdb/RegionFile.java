@@ -6,7 +6,7 @@ import io.raftkv.server.store.ContentsFile;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -97,7 +97,7 @@ final class RegionFile {
     /** Writes entries in a series of transactions. */
     private static final class Loader implements ContentsFile.Entries, AutoCloseable {
         private final Region region;
-        private Transaction transaction;
+        private StoreTransaction transaction;
         private long bytes;
 
         Loader(Region region) {

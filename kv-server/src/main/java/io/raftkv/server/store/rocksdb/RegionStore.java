@@ -3,7 +3,7 @@ package io.raftkv.server.store.rocksdb;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -30,7 +30,7 @@ abstract class RegionStore implements OrderedStore {
     }
 
     @Override
-    public Transaction begin() {
+    public StoreTransaction begin() {
         return new RocksTransaction(live.enter());
     }
 

@@ -3,7 +3,7 @@ package io.raftkv.server.store.rocksdb;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.BigEndian;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -144,7 +144,7 @@ final class RegionTable {
     }
 
     /** Uses a region of its own, because a view may cause a write after the owner has released the table's. */
-    private long write(Consumer<Transaction> writes) {
+    private long write(Consumer<StoreTransaction> writes) {
         var region = Region.numbered(database, NUMBER, null);
         try (var transaction = region.begin()) {
             writes.accept(transaction);

@@ -2,7 +2,7 @@ package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.Space;
-import io.raftkv.server.store.Transaction;
+import io.raftkv.server.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatchWithIndex;
@@ -11,7 +11,7 @@ import org.rocksdb.WriteBatchWithIndex;
  * A transaction that first collects its writes in Java. If there are many writes, or after the first read, it uses an
  * indexed write batch on top of the database.
  */
-final class RocksTransaction implements Transaction {
+final class RocksTransaction implements StoreTransaction {
     /** Larger transactions are not kept in the Java heap. */
     private static final int MAX_GATHERED_BYTES = 4 << 20;
 

@@ -15,8 +15,8 @@ import io.raftkv.server.bbolt.BoltReader;
 import io.raftkv.server.bbolt.DamagedFileException;
 import io.raftkv.server.bbolt.Entries;
 import io.raftkv.server.catalog.Catalog;
-import io.raftkv.server.mvcc.AnswerRoom;
 import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.memory.MemoryStore;
@@ -74,7 +74,7 @@ class RestoreTest {
         }
         for (var lease : store.leases()) {
             contents.add(lease.id() + " " + lease.ttlSeconds());
-            contents.addAll(store.keysOf(lease.id(), Caller.MEMBER, AnswerRoom.UNLIMITED));
+            contents.addAll(store.keysOf(lease.id(), Caller.MEMBER, ResponseLimit.UNLIMITED));
         }
         return contents;
     }

@@ -137,6 +137,11 @@ public final class SimulatedNetwork {
         return at(link).isGood();
     }
 
+    /** Whether a link carries nothing at this moment, because it is cut or interrupted, or an end is unplugged. */
+    public boolean isCut(Link link) {
+        return at(link).isCut() || unplugged.contains(link.from()) || unplugged.contains(link.to());
+    }
+
     /** How many snapshot messages have arrived. */
     public long deliveredSnapshotParts() {
         return deliveredSnapshotParts;

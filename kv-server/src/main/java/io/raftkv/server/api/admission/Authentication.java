@@ -1,0 +1,244 @@
+package io.raftkv.server.api.admission;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.api.flow.ResponseMemory;
+import io.raftkv.server.auth.AuthCopy;
+import io.raftkv.server.auth.Logins;
+import io.raftkv.server.config.AuthSettings.CommonNames;
+import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.rights.Access;
+import io.raftkv.server.rights.AuthState;
+import io.raftkv.server.rights.Caller;
+import io.raftkv.server.state.MvccStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out who makes a call, by its token or the common name of the client's certificate, and refuses calls for which
+ * the user lacks the {@link CallRights}. Services get the user from {@link #caller()}.
+ *
+ * <p>This member may have missed a login, or a change of users and roles. So a call with an unknown token, or one that
+ * needs the latest permissions, waits until this member has applied everything that was committed before. If it cannot
+ * find out what that is, the call is refused.
+ */
+public final class Authentication implements ServerInterceptor {
+
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The header of clients that use JSON over HTTP. */
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final String BEARER = "Bearer ";
+
+    private static final Context.Key<Caller> CALLER = Context.keyWithDefault("caller", Caller.ANONYMOUS);
+
+    private final ReplicatedStore replicated;
+    private final MvccStore store;
+    private final Logins logins;
+    private final CommonNames commonNames;
+    private final AuthCopy firstUsers;
+
+    /**
+     * Recognizes the users of this member's cluster.
+     *
+     * @param commonNames whether a certificate identifies a user
+     * @param firstUsers calls wait while it is missing
+     */
+    public Authentication(
+            ReplicatedStore replicated, MvccStore store, Logins logins, CommonNames commonNames, AuthCopy firstUsers) {
+        this.replicated = replicated;
+        this.store = store;
+        this.logins = logins;
+        this.commonNames = commonNames;
+        this.firstUsers = firstUsers;
+    }
+
+    /** Who has made the current call. */
+    public static Caller caller() {
+        return CALLER.get();
+    }
+
+    /** The same store, for the requests of the current call. */
+    public static ReplicatedStore as(ReplicatedStore anonymous) {
+        var caller = caller();
+        return caller.equals(Caller.ANONYMOUS) ? anonymous : anonymous.as(caller);
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        var rights = CallRights.of(call.getMethodDescriptor().getFullMethodName());
+        var token = token(headers);
+        boolean isCurrent = !firstUsers.isMissing();
+        if (isCurrent
+                && token == null
+                && rights == CallRights.OF_REQUEST
+                && !store.auth().isEnabled()) {
+            return next.startCall(call, headers); // the usual case without users, which should cost nothing
+        }
+        var arrived = new Arrived<>(call, headers, next, rights, token);
+        boolean isUnknown = token != null && logins.read(token) == null;
+        if (isCurrent && !isUnknown && rights != CallRights.ROOT_BY_LATEST_RIGHTS) {
+            return begin(arrived);
+        }
+        var held = new HeldCall<>(call, () -> begin(arrived));
+        var unused = firstUsers
+                .ensure()
+                .thenCompose(copied -> replicated.linearize())
+                .whenComplete((index, failure) -> {
+                    if (failure == null) {
+                        held.begin();
+                    } else {
+                        held.refuse(statusOfUnchecked(RaftNode.causeOf(failure)));
+                    }
+                });
+        return held;
+    }
+
+    /** The request was not even read, so the client must not be told that its outcome is unknown. */
+    private static Status statusOfUnchecked(Throwable failure) {
+        return failure instanceof RaftException.TimedOut || failure instanceof RaftException.OutcomeUnknown
+                ? LeaderRequired.NO_LEADER
+                : Responses.statusOf(failure);
+    }
+
+    private record Arrived<Q, A>(
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next,
+            CallRights rights,
+            @Nullable String token) {}
+
+    private <Q, A> ServerCall.Listener<Q> begin(Arrived<Q, A> arrived) {
+        var state = store.auth();
+        var caller = caller(arrived, state);
+        ObservedCalls.identify(arrived.call(), caller.user());
+        ResponseMemory.current().charge().account().identify(caller.user());
+        var refusal = refusal(arrived.rights(), caller);
+        if (refusal != null) {
+            return Responses.refuse(arrived.call(), refusal);
+        }
+        return switch (arrived.rights()) {
+            case NOTHING, OF_REQUEST, OF_EACH_WATCH -> start(arrived, arrived.call(), caller);
+            case USER, ROOT, ROOT_BY_LATEST_RIGHTS -> {
+                var checked = new CheckedCall<>(arrived.call(), arrived.rights(), caller);
+                yield checked.guard(start(arrived, checked, caller));
+            }
+        };
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> start(Arrived<Q, A> arrived, ServerCall<Q, A> call, Caller caller) {
+        return caller.equals(Caller.ANONYMOUS)
+                ? arrived.next().startCall(call, arrived.headers())
+                : Contexts.interceptCall(
+                        Context.current().withValue(CALLER, caller), call, arrived.headers(), arrived.next());
+    }
+
+    private Caller caller(Arrived<?, ?> arrived, AuthState state) {
+        if (arrived.token() == null) {
+            var name = commonNames == CommonNames.IDENTIFY_USERS
+                    ? CommonName.ofClient(arrived.call().getAttributes())
+                    : "";
+            return name.isEmpty() ? Caller.ANONYMOUS : Caller.of(name, state.revision());
+        }
+        var user = logins.read(arrived.token());
+        if (user != null) {
+            return user;
+        }
+        return state.isEnabled() ? Caller.UNRECOGNIZED : Caller.ANONYMOUS;
+    }
+
+    /** Why the caller may not make such a call, as far as this member has applied the log; null if it may. */
+    private @Nullable Status refusal(CallRights rights, Caller caller) {
+        var access = new Access(store.auth(), caller);
+        try {
+            switch (rights) {
+                case NOTHING, OF_EACH_WATCH -> {
+                    // Everybody may begin the call.
+                }
+                case USER, OF_REQUEST -> access.requireUser();
+                case ROOT, ROOT_BY_LATEST_RIGHTS -> access.requireRoot();
+            }
+            return null;
+        } catch (KvException refused) {
+            return Responses.statusOf(refused);
+        }
+    }
+
+    private static @Nullable String token(Metadata headers) {
+        var token = headers.get(TOKEN);
+        if (token == null) {
+            token = headers.get(AUTHORIZATION);
+        }
+        return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
+    }
+
+    /**
+     * A call that is checked again with each request and after the last one, because a client can delay them as long as
+     * it likes. A call that only reads is also checked before each response, so the permissions are at least as new as the
+     * data.
+     */
+    private final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final CallRights rights;
+        private final Caller caller;
+        private volatile boolean isRefused;
+
+        CheckedCall(ServerCall<Q, A> call, CallRights rights, Caller caller) {
+            super(call);
+            this.rights = rights;
+            this.caller = caller;
+        }
+
+        ServerCall.Listener<Q> guard(ServerCall.Listener<Q> service) {
+            return new SimpleForwardingServerCallListener<>(service) {
+                @Override
+                public void onMessage(Q request) {
+                    if (passes()) {
+                        super.onMessage(request);
+                    }
+                }
+
+                @Override
+                public void onHalfClose() {
+                    if (passes()) {
+                        super.onHalfClose();
+                    }
+                }
+            };
+        }
+
+        @Override
+        public void sendMessage(A response) {
+            if (rights == CallRights.ROOT_BY_LATEST_RIGHTS || passes()) {
+                super.sendMessage(response);
+            }
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (!isRefused) {
+                super.close(status, trailers);
+            }
+        }
+
+        private boolean passes() {
+            var refusal = refusal(rights, caller);
+            if (refusal != null) {
+                close(refusal, new Metadata());
+                isRefused = true;
+            }
+            return !isRefused;
+        }
+    }
+}

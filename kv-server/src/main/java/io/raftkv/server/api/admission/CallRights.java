@@ -1,0 +1,148 @@
+package io.raftkv.server.api.admission;
+
+import io.grpc.ServerServiceDefinition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The rights that each call needs if authentication is enabled. This is the only list of rights for calls. A server
+ * with a call that is not in it does not start, so nobody can forget the rights of a new call.
+ */
+public enum CallRights {
+    /** Everybody may make the call. */
+    NOTHING(
+            "etcdserverpb.Auth/AuthStatus",
+            "etcdserverpb.Auth/Authenticate",
+            "grpc.health.v1.Health/Check",
+            "grpc.health.v1.Health/Watch",
+            "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+            "raftkv.Keyspaces/Which"),
+
+    /** Any user may read this. It needs no quorum, so the users are those of the state that is read. */
+    USER("etcdserverpb.Cluster/MemberList", "etcdserverpb.Maintenance/Status"),
+
+    /**
+     * The call needs a user, with the rights for the keys, the alarm, the role or the user that it concerns. They are
+     * checked when the request is applied or read, see {@link io.raftkv.server.rights.Access}.
+     */
+    OF_REQUEST(
+            "etcdserverpb.Auth/RoleGet",
+            "etcdserverpb.Auth/UserGet",
+            "etcdserverpb.KV/DeleteRange",
+            "etcdserverpb.KV/Put",
+            "etcdserverpb.KV/Range",
+            "etcdserverpb.KV/RangeStream",
+            "etcdserverpb.KV/Txn",
+            "etcdserverpb.Lease/LeaseGrant",
+            "etcdserverpb.Lease/LeaseKeepAlive",
+            "etcdserverpb.Lease/LeaseLeases",
+            "etcdserverpb.Lease/LeaseRevoke",
+            "etcdserverpb.Lease/LeaseTimeToLive",
+            "etcdserverpb.Maintenance/Alarm",
+            "raftkv.client.Session/Open",
+            "v3electionpb.Election/Campaign",
+            "v3electionpb.Election/Leader",
+            "v3electionpb.Election/Observe",
+            "v3electionpb.Election/Proclaim",
+            "v3electionpb.Election/Resign",
+            "v3lockpb.Lock/Lock",
+            "v3lockpb.Lock/Unlock"),
+
+    /**
+     * Each watch needs the right to read its keys. Everybody may open the stream, because clients expect that a watch is
+     * refused, and not the stream.
+     */
+    OF_EACH_WATCH("etcdserverpb.Watch/Watch"),
+
+    /**
+     * Only the role root may make the call. It changes no data, and an operator needs it most without a quorum, so the
+     * rights are those of the state that is read.
+     */
+    ROOT(
+            "etcdserverpb.Maintenance/Defragment",
+            "etcdserverpb.Maintenance/Downgrade",
+            "etcdserverpb.Maintenance/Hash",
+            "etcdserverpb.Maintenance/HashKV",
+            "etcdserverpb.Maintenance/Snapshot",
+            "raftkv.Backup/Log",
+            "raftkv.Backup/Snapshot",
+            "raftkv.Keyspaces/LocalStatus"),
+
+    /**
+     * Only the role root may make the call, according to the latest rights: this member first applies everything that was
+     * committed before the call. What goes through the log is checked again there.
+     */
+    ROOT_BY_LATEST_RIGHTS(
+            "etcdserverpb.Auth/AuthDisable",
+            "etcdserverpb.Auth/AuthEnable",
+            "etcdserverpb.Auth/RoleAdd",
+            "etcdserverpb.Auth/RoleDelete",
+            "etcdserverpb.Auth/RoleGrantPermission",
+            "etcdserverpb.Auth/RoleList",
+            "etcdserverpb.Auth/RoleRevokePermission",
+            "etcdserverpb.Auth/UserAdd",
+            "etcdserverpb.Auth/UserChangePassword",
+            "etcdserverpb.Auth/UserDelete",
+            "etcdserverpb.Auth/UserGrantRole",
+            "etcdserverpb.Auth/UserList",
+            "etcdserverpb.Auth/UserRevokeRole",
+            "etcdserverpb.Cluster/MemberAdd",
+            "etcdserverpb.Cluster/MemberPromote",
+            "etcdserverpb.Cluster/MemberRemove",
+            "etcdserverpb.Cluster/MemberUpdate",
+            "etcdserverpb.KV/Compact",
+            "etcdserverpb.Maintenance/MoveLeader",
+            "raftkv.Keyspaces/Add",
+            "raftkv.Keyspaces/AddWithAuth",
+            "raftkv.Keyspaces/Drain",
+            "raftkv.Keyspaces/Move",
+            "raftkv.Keyspaces/OkToStop",
+            "raftkv.Keyspaces/Remove",
+            "raftkv.Keyspaces/Restore",
+            "raftkv.Keyspaces/Set",
+            "raftkv.Keyspaces/Status");
+
+    private static final Map<String, CallRights> ALL = new HashMap<>();
+
+    static {
+        for (CallRights rights : values()) {
+            for (String call : rights.calls) {
+                if (ALL.put(call, rights) != null) {
+                    throw new IllegalStateException(call + " is listed twice");
+                }
+            }
+        }
+    }
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of creates only immutable lists
+    private final List<String> calls;
+
+    CallRights(String... calls) {
+        this.calls = List.of(calls);
+    }
+
+    /**
+     * The rights for a call.
+     *
+     * @param call its service and method, as in gRPC's path
+     */
+    static CallRights of(String call) {
+        var rights = ALL.get(call);
+        if (rights == null) {
+            throw new IllegalStateException("the rights for the call " + call + " are not known: add it to CallRights");
+        }
+        return rights;
+    }
+
+    /** The calls with these rights. */
+    List<String> calls() {
+        return calls;
+    }
+
+    /** Fails if a call of these services is not listed. */
+    public static void requireFor(List<ServerServiceDefinition> services) {
+        services.forEach(service -> service.getMethods()
+                .forEach(method -> of(method.getMethodDescriptor().getFullMethodName())));
+    }
+}

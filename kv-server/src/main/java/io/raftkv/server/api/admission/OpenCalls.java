@@ -1,0 +1,196 @@
+package io.raftkv.server.api.admission;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.raftkv.client.proto.etcdserverpb.KVGrpc;
+import io.raftkv.server.config.ClientLimits;
+import io.raftkv.server.mvcc.KvError;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The first interceptor that acts on a call. It refuses calls beyond the {@link CallLimit}, and malformed requests. It
+ * also keeps all open calls, so that each gets a definite status when the server stops. gRPC would end them with
+ * {@code CANCELLED}, after which etcd's Go client repeats even writes. After {@code UNAVAILABLE} it repeats only
+ * reads. Thread-safe.
+ */
+public final class OpenCalls implements ServerInterceptor {
+
+    private static final Status SERVER_STOPPED = Status.UNAVAILABLE.withDescription("etcdserver: server stopped");
+
+    /**
+     * Says {@code none} for requests that were refused for lack of space. With the same message, an etcd executes the
+     * write that exceeds its quota, so {@code KvClient} could not know that this server never does so.
+     */
+    private static final Metadata.Key<String> EFFECT =
+            Metadata.Key.of("raftkv-effect", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The kinds of calls that the server still processes. */
+    private enum Serving {
+        ALL,
+        /** Only calls with a single response, which end soon. Streams can stay open indefinitely. */
+        SINGLE_ANSWERS,
+        NONE
+    }
+
+    private final Set<OpenCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
+    private final AtomicLong arrivals = new AtomicLong();
+    private final CallLimit limit;
+    private volatile Serving serving = Serving.ALL;
+
+    /**
+     * Without any calls.
+     *
+     * @param whose names their clients in the log
+     */
+    public OpenCalls(ClientLimits limits, String whose) {
+        this.limit = new CallLimit(limits, whose);
+    }
+
+    /** See {@link CallLimit#largeRequests}. */
+    public ServerStreamTracer.Factory largeRequests() {
+        return limit.largeRequests();
+    }
+
+    /** Ends all streams, and rejects new ones. */
+    public void endStreams() {
+        end(Serving.SINGLE_ANSWERS);
+    }
+
+    /** Ends all calls, and rejects new ones. */
+    public void endAll() {
+        end(Serving.NONE);
+    }
+
+    /** Whether no call is open. */
+    public boolean isIdle() {
+        return calls.isEmpty();
+    }
+
+    /** Ends calls in the order of their arrival, which a simulation can repeat. */
+    private void end(Serving remaining) {
+        serving = remaining;
+        calls.stream().sorted(Comparator.comparingLong(call -> call.number)).forEach(OpenCall::endUnlessServed);
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        var method = call.getMethodDescriptor();
+        if (!limit.begin(method)) {
+            return Responses.refuse(call, CallLimit.REFUSAL);
+        }
+        var open = new OpenCall<>(call);
+        ServerCall.Listener<Q> listener;
+        try {
+            listener = next.startCall(open, headers);
+        } catch (RuntimeException | Error failed) { // gRPC closes the call, but tells no listener
+            limit.end(method);
+            throw failed;
+        }
+        calls.add(open);
+        open.endUnlessServed();
+        return new SimpleForwardingServerCallListener<>(listener) {
+            private boolean isMalformed;
+
+            @Override
+            public void onMessage(Q message) {
+                if (message instanceof Status refusal) { // see RequestReader and ChargedCall
+                    isMalformed = true;
+                    open.close(refusal, new Metadata());
+                } else {
+                    super.onMessage(message);
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!isMalformed) {
+                    super.onHalfClose();
+                }
+            }
+
+            @Override
+            public void onComplete() {
+                calls.remove(open);
+                limit.end(method);
+                super.onComplete();
+            }
+
+            @Override
+            public void onCancel() {
+                calls.remove(open);
+                limit.end(method);
+                super.onCancel();
+            }
+        };
+    }
+
+    /** A call that ends through its service or because the server stops, whichever happens first. */
+    private final class OpenCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private final long number = arrivals.incrementAndGet();
+        private final boolean hasSingleAnswer;
+        private boolean isAnswered;
+        private boolean hasEnded;
+
+        OpenCall(ServerCall<Q, A> call) {
+            super(call);
+            hasSingleAnswer = call.getMethodDescriptor().getType().serverSendsOneMessage();
+        }
+
+        @Override
+        public synchronized void sendHeaders(Metadata headers) {
+            if (!hasEnded) {
+                super.sendHeaders(headers);
+            }
+        }
+
+        @Override
+        public synchronized void sendMessage(A message) {
+            if (!hasEnded) {
+                isAnswered = hasSingleAnswer;
+                super.sendMessage(message);
+            }
+        }
+
+        @Override
+        public synchronized void close(Status status, Metadata trailers) {
+            if (!hasEnded) {
+                hasEnded = true;
+                limit.explain(status);
+                var method = getMethodDescriptor().getFullMethodName();
+                if (hadNoEffect(status, method) && !trailers.containsKey(EFFECT)) {
+                    trailers.put(EFFECT, "none");
+                }
+                super.close(UnimplementedServices.explain(status, method), trailers);
+            }
+        }
+
+        /** A physical compaction can fail for lack of space after the cluster has agreed on it. */
+        private static boolean hadNoEffect(Status status, String method) {
+            return KvError.NO_SPACE.text().equals(status.getDescription())
+                    && !method.equals(KVGrpc.getCompactMethod().getFullMethodName());
+        }
+
+        synchronized void endUnlessServed() {
+            boolean isServed = switch (serving) {
+                case ALL -> true;
+                case SINGLE_ANSWERS -> hasSingleAnswer;
+                case NONE -> false;
+            };
+            if (!isServed && !isAnswered && !hasEnded) {
+                hasEnded = true;
+                super.close(SERVER_STOPPED, new Metadata());
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.raftkv.server.api.port;
+
+import io.raftkv.raft.tls.PemFile;
+import io.raftkv.server.config.ClientSecurity;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Accepts clients whose certificates were signed by a trusted authority, are not revoked, and are valid for an allowed
+ * name. Java's own check of revocation is not used, because it also refuses certificates of authorities that have not
+ * published a list.
+ */
+final class AcceptedCertificates extends X509ExtendedTrustManager {
+
+    private final X509ExtendedTrustManager authorities;
+    private final List<X509CRL> revoked;
+    private final List<String> hostnames;
+
+    private AcceptedCertificates(X509ExtendedTrustManager authorities, List<X509CRL> revoked, List<String> hostnames) {
+        this.authorities = authorities;
+        this.revoked = revoked;
+        this.hostnames = hostnames;
+    }
+
+    /**
+     * Reads the files.
+     *
+     * @throws IllegalArgumentException if a file cannot be used, with its flag
+     */
+    static AcceptedCertificates of(ClientSecurity.AcceptedClients clients) {
+        return new AcceptedCertificates(
+                trusting(new PemFile("--trusted-ca-file", clients.trustedCa()).certificates()),
+                clients.revoked()
+                        .map(file -> new PemFile("--client-crl-file", file).revocationLists())
+                        .orElse(List.of()),
+                clients.hostnames());
+    }
+
+    private static X509ExtendedTrustManager trusting(List<X509Certificate> authorities) {
+        try {
+            var store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (var authority : authorities) {
+                store.setCertificateEntry("authority-" + store.size(), authority);
+            }
+            var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return Arrays.stream(factory.getTrustManagers())
+                    .filter(X509ExtendedTrustManager.class::isInstance)
+                    .map(X509ExtendedTrustManager.class::cast)
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalStateException("Java has no trust manager for X.509"));
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("a key store in memory cannot be used", e);
+        }
+    }
+
+    private void check(X509Certificate[] chain) throws CertificateException {
+        chain[0].checkValidity(); // Java accepts an expired certificate if it is itself one of the authorities
+        for (var certificate : chain) {
+            if (revoked.stream().anyMatch(list -> list.isRevoked(certificate))) {
+                throw new CertificateException("revoked by --client-crl-file: serial number "
+                        + certificate.getSerialNumber().toString(16));
+            }
+        }
+        if (!hostnames.isEmpty() && hostnames.stream().noneMatch(name -> CertificateNames.match(chain[0], name))) {
+            throw new CertificateException(
+                    "not valid for any of --client-cert-allowed-hostname: " + chain[0].getSubjectX500Principal());
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        authorities.checkClientTrusted(chain, authType, engine);
+        check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        authorities.checkClientTrusted(chain, authType, socket);
+        check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        authorities.checkClientTrusted(chain, authType);
+        check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {
+        throw noServer();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket) {
+        throw noServer();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) {
+        throw noServer();
+    }
+
+    private static UnsupportedOperationException noServer() {
+        return new UnsupportedOperationException("only clients are checked");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return authorities.getAcceptedIssuers();
+    }
+}

@@ -1,0 +1,344 @@
+package io.raftkv.server.api.route;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Deadline;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.raftkv.server.api.admission.CommonName;
+import io.raftkv.server.api.admission.EncodedMessage;
+import io.raftkv.server.api.admission.ObservedCalls;
+import io.raftkv.server.api.flow.ChargedCall;
+import io.raftkv.server.api.flow.ResponseMemory;
+import io.raftkv.server.proto.CallOrigin;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a client on its way through this machine. Each side gets its next message only when the other side is
+ * ready for it, and this machine's budget has room for it. Until a machine has accepted the call, the first requests are
+ * kept, so that another machine can be asked.
+ *
+ * <p>The threads of both connections call it, so it is guarded by its own lock.
+ */
+final class Relay<Q> extends ServerCall.Listener<Q> {
+
+    /** The only headers that are passed on, so a client cannot set those that machines tell each other. */
+    private static final Set<Metadata.Key<?>> PASSED_ON = Stream.of(
+                    "token", "authorization", "hasleader", "raftkv-session")
+            .map(name -> Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))
+            .collect(Collectors.toUnmodifiableSet());
+
+    /** As gRPC does, so that the service can refuse a second request of a call that may have only one. */
+    private static final int FIRST_REQUESTS = 2;
+
+    private static final Status NO_REPLICA = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
+
+    private static final Status CONNECTION_LOST =
+            Status.UNAVAILABLE.withDescription("etcdserver: request timed out, possibly due to connection lost");
+
+    private final ServerCall<Q, Object> client;
+    private final Metadata headers;
+    private final CallOrigin.Builder origin;
+    private final CallOptions options;
+    private final Forwarder.Search search;
+    private final ResponseMemory memory = ResponseMemory.current();
+    private final boolean hasSingleAnswer;
+
+    /** The requests so far; cleared when the call is accepted. */
+    private final List<ByteString> early = new ArrayList<>();
+
+    private @Nullable ClientCall<ByteString, ByteString> replica;
+
+    private boolean isAccepted;
+    private boolean isHalfClosed;
+    private boolean hasEnded;
+
+    /** Whether the other machine says when it wants requests. One of an earlier release does not. */
+    private boolean getsSignals;
+
+    /** How many more requests the client may be asked for. Negative while it has been asked for too many. */
+    private long owedRequests;
+
+    private boolean owesResponse;
+
+    /** Whether there is memory for the next response, because it was announced. */
+    private boolean isExpected;
+
+    /** Completes when no response waits here for memory. The status must not pass it. */
+    private CompletableFuture<?> passed = CompletableFuture.completedFuture(null);
+
+    /** Prepares a call for the keyspace with this cluster id. */
+    Relay(ServerCall<Q, Object> client, Metadata headers, long clusterId, Forwarder.Search search) {
+        this.client = client;
+        this.headers = headers;
+        this.search = search;
+
+        this.hasSingleAnswer = client.getMethodDescriptor().getType().serverSendsOneMessage();
+        this.origin = originOf(client, clusterId);
+        long timeout = ObservedCalls.timeoutNanos(headers);
+        this.options = CallOptions.DEFAULT
+                .withMaxInboundMessageSize((int) Math.min(memory.charge().maxResponseBytes(), Integer.MAX_VALUE))
+                .withDeadline(timeout < 0 ? null : Deadline.after(timeout, TimeUnit.NANOSECONDS));
+    }
+
+    private static CallOrigin.Builder originOf(ServerCall<?, ?> call, long clusterId) {
+        var attributes = call.getAttributes();
+        var origin = CallOrigin.newBuilder()
+                .setClusterId(clusterId)
+                .setReadsSignals(true)
+                .setMethod(call.getMethodDescriptor().getFullMethodName())
+                .setCertificate(CommonName.ofClient(attributes));
+        if (attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote) {
+            origin.setAddress(ByteString.copyFrom(remote.getAddress().getAddress()))
+                    .setPort(remote.getPort());
+        }
+        return origin;
+    }
+
+    /** A single request is awaited here, so that the other machine learns its size and never waits for a slow client. */
+    void start() {
+        client.request(FIRST_REQUESTS);
+        if (!hasSingleRequest()) {
+            tryNextMachine();
+        }
+    }
+
+    private boolean hasSingleRequest() {
+        return client.getMethodDescriptor().getType().clientSendsOneMessage();
+    }
+
+    private void tryNextMachine() {
+        search.next(this::attempt, () -> end(NO_REPLICA));
+    }
+
+    private synchronized void attempt(ManagedChannel channel) {
+        if (hasEnded) {
+            return;
+        }
+        var passedOn = new Metadata();
+        passedOn.merge(headers, PASSED_ON);
+        passedOn.put(ForwardingService.ORIGIN, origin.build());
+        var call = channel.newCall(ForwardingService.CALL, options);
+        replica = call;
+        call.start(new Responses(), passedOn);
+        call.request(1);
+        early.forEach(call::sendMessage);
+        if (isHalfClosed) {
+            call.halfClose();
+        }
+    }
+
+    // From the client.
+
+    @Override
+    public synchronized void onMessage(Q request) {
+        var encoded = EncodedMessage.bytesOf(request);
+        if (!isAccepted) {
+            early.add(encoded);
+        }
+        if (!getsSignals) {
+            owedRequests++;
+        }
+        if (replica != null) {
+            replica.sendMessage(encoded);
+            askClient();
+        }
+    }
+
+    private void askClient() {
+        if (isAccepted && owedRequests > 0 && replica != null && replica.isReady()) {
+            int count = (int) Math.min(owedRequests, Integer.MAX_VALUE);
+            owedRequests = 0;
+            client.request(count);
+        }
+    }
+
+    @Override
+    public void onHalfClose() {
+        synchronized (this) {
+            isHalfClosed = true;
+            if (replica != null) {
+                replica.halfClose();
+            }
+            if (!hasSingleRequest()) {
+                return;
+            }
+            // The other machine refuses a call without a request, or with two.
+            origin.setRequestBytes(early.size() == 1 ? early.getFirst().size() : 0);
+        }
+        tryNextMachine();
+    }
+
+    @Override
+    public synchronized void onReady() {
+        if (owesResponse && client.isReady()) {
+            owesResponse = false;
+            resume();
+        }
+    }
+
+    /** Stops reading responses. So many bytes of them can still pile up, which are charged to the client. */
+    private void pause(long bytes) {
+        if (!memory.setRelayed(bytes)) {
+            endWithoutMemory();
+        }
+    }
+
+    private synchronized void resume() {
+        memory.setRelayed(0);
+        if (replica != null) {
+            replica.request(1);
+        }
+    }
+
+    private void endWithoutMemory() {
+        end(hasSingleAnswer ? ChargedCall.NO_MEMORY : ChargedCall.NO_MEMORY_FOR_STREAM);
+    }
+
+    @Override
+    public void onCancel() {
+        end(Status.CANCELLED);
+    }
+
+    @Override
+    public synchronized void onComplete() {
+        hasEnded = true;
+        cancelReplica();
+    }
+
+    private void cancelReplica() {
+        var call = replica;
+        replica = null;
+        if (call != null) {
+            call.cancel("the client's call has ended", null);
+        }
+    }
+
+    private synchronized void end(Status status) {
+        if (!hasEnded) {
+            hasEnded = true;
+            cancelReplica();
+            memory.setRelayed(0); // the status may wait for long behind responses that the client does not read
+            client.close(status, new Metadata());
+        }
+    }
+
+    /** From the other machine. */
+    private final class Responses extends ClientCall.Listener<ByteString> {
+
+        @Override
+        public void onHeaders(Metadata accepted) {
+            synchronized (Relay.this) {
+                isAccepted = true;
+                getsSignals = accepted.containsKey(Signals.HEADER);
+                owedRequests = getsSignals ? -FIRST_REQUESTS : owedRequests;
+                early.clear();
+                if (!hasEnded) {
+                    client.sendHeaders(new Metadata());
+                    askClient();
+                }
+            }
+        }
+
+        @Override
+        public void onReady() {
+            synchronized (Relay.this) {
+                askClient();
+            }
+        }
+
+        @Override
+        public void onMessage(ByteString message) {
+            var signal = Signals.decode(message);
+            synchronized (Relay.this) {
+                if (hasEnded) {
+                    return;
+                }
+                if (signal == null && isExpected) {
+                    isExpected = false;
+                    pass(message);
+                } else if (signal == null) {
+                    passed = whenThereIsRoom(message.size(), message.size(), () -> pass(message));
+                } else if (signal.getResponseBytes() != 0) {
+                    isExpected = true;
+                    var unused =
+                            whenThereIsRoom(Integer.toUnsignedLong(signal.getResponseBytes()), 0, Relay.this::resume);
+                } else {
+                    owedRequests += signal.getRequests();
+                    askClient();
+                    resume();
+                }
+            }
+        }
+
+        private void pass(ByteString response) {
+            synchronized (Relay.this) {
+                if (hasEnded) {
+                    return;
+                }
+                client.sendMessage(response);
+                owesResponse = !hasSingleAnswer && !client.isReady();
+                if (owesResponse) {
+                    pause(Forwarder.WINDOW_BYTES);
+                } else {
+                    resume();
+                }
+            }
+        }
+
+        /** Goes on when there is memory for a response, of which {@code arrivedBytes} are here already. */
+        private CompletableFuture<?> whenThereIsRoom(long bytes, long arrivedBytes, Runnable goOn) {
+            if (memory.isTooLarge(bytes)) {
+                end(ChargedCall.NO_MEMORY);
+                return CompletableFuture.completedFuture(null);
+            }
+            var room = memory.expect(bytes);
+            if (!room.isDone()) {
+                long mayFollow = hasSingleAnswer ? bytes - arrivedBytes : Forwarder.WINDOW_BYTES;
+                pause(arrivedBytes + Math.min(mayFollow, Forwarder.WINDOW_BYTES));
+            }
+            return room.thenAccept(isGranted -> {
+                if (isGranted) {
+                    goOn.run();
+                } else {
+                    endWithoutMemory();
+                }
+            });
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            CompletableFuture<?> lastResponse;
+            synchronized (Relay.this) {
+                replica = null;
+                lastResponse = passed;
+            }
+            var unused = lastResponse.thenRun(() -> finish(status, trailers.get(ForwardingService.VERDICT)));
+        }
+
+        private void finish(Status status, @Nullable String verdict) {
+            if (ForwardingService.DECLINED.equals(verdict)) {
+                tryNextMachine();
+            } else if (verdict != null || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                end(status);
+            } else {
+                end(
+                        status.getCode() == Status.Code.RESOURCE_EXHAUSTED && hasSingleAnswer
+                                ? ChargedCall.NO_MEMORY
+                                : CONNECTION_LOST);
+            }
+        }
+    }
+}

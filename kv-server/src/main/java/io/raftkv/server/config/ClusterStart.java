@@ -1,0 +1,41 @@
+package io.raftkv.server.config;
+
+import java.time.Duration;
+
+/** How a server without data starts. */
+public sealed interface ClusterStart {
+    /** The only instance of {@link Founding}. */
+    ClusterStart NEW = new Founding();
+
+    /** The only instance of {@link Joining}. */
+    ClusterStart EXISTING = new Joining();
+
+    /** The only instance of {@link Searching}. */
+    ClusterStart AUTO = new Searching();
+
+    /** The server forms a new cluster together with others. */
+    record Founding() implements ClusterStart {}
+
+    /** The server becomes a member that was added to an existing cluster. */
+    record Joining() implements ClusterStart {}
+
+    /**
+     * The server becomes a new member that replaces a damaged one, if its data directory is empty or belongs to the
+     * damaged member.
+     *
+     * @param damaged id of the damaged member
+     */
+    record Rebuilding(long damaged) implements ClusterStart {}
+
+    /** The server joins the cluster if there is one. It forms a new one if no initial member has data. */
+    record Searching() implements ClusterStart {}
+
+    /**
+     * If the cluster has a member with this server's name and peer URL whose data this server lacks, the server
+     * replaces that member.
+     *
+     * @param otherwise how the server starts if there is no such member
+     * @param delay how long the server waits for the data to appear
+     */
+    record RebuildingIfLost(ClusterStart otherwise, Duration delay) implements ClusterStart {}
+}

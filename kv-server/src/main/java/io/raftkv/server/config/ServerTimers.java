@@ -1,0 +1,53 @@
+package io.raftkv.server.config;
+
+import java.time.Duration;
+
+/**
+ * How quickly the loss of a leader is detected, and how often quiet watches hear from their member.
+ *
+ * @param heartbeatInterval the maximum time between two messages of a leader
+ * @param electionTimeout how long a follower waits for its leader at least; from 5 heartbeats to 50 s
+ * @param watchProgressInterval how often a watch without events reports its revision, if the client asked for it
+ */
+public record ServerTimers(Duration heartbeatInterval, Duration electionTimeout, Duration watchProgressInterval) {
+    private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(50);
+
+    /** etcd's default, 10 minutes. */
+    static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
+
+    /** With the default interval for watches. */
+    public ServerTimers(Duration heartbeatInterval, Duration electionTimeout) {
+        this(heartbeatInterval, electionTimeout, DEFAULT_PROGRESS_INTERVAL);
+    }
+
+    /**
+     * Checks both values.
+     *
+     * @throws StartRefusedException if a value is out of bounds, or the two do not fit together
+     */
+    public ServerTimers {
+        if (heartbeatInterval.toMillis() < 1) {
+            throw new StartRefusedException(
+                    "--heartbeat-interval " + heartbeatInterval.toMillis() + ": must be at least 1 (milliseconds)");
+        }
+        if (electionTimeout.toMillis() < 5 * heartbeatInterval.toMillis()) {
+            throw new StartRefusedException("--election-timeout " + electionTimeout.toMillis()
+                    + ": must be at least 5 times --heartbeat-interval, which is " + heartbeatInterval.toMillis());
+        }
+        if (electionTimeout.compareTo(MAX_ELECTION_TIMEOUT) > 0) {
+            throw new StartRefusedException("--election-timeout " + electionTimeout.toMillis() + ": must be at most "
+                    + MAX_ELECTION_TIMEOUT.toMillis() + " (milliseconds)");
+        }
+        if (watchProgressInterval.toMillis() < 1) {
+            throw new StartRefusedException("--watch-progress-notify-interval: must be at least 1ms");
+        }
+    }
+
+    /**
+     * How much sooner the first election after a start may begin. What remains of the election timeout is enough to
+     * hear from a leader if there is one.
+     */
+    public Duration headStart() {
+        return electionTimeout.minus(heartbeatInterval).minus(heartbeatInterval).minus(heartbeatInterval);
+    }
+}

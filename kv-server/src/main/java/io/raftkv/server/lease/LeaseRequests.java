@@ -1,0 +1,162 @@
+package io.raftkv.server.lease;
+
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseLeasesResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
+import io.raftkv.client.proto.etcdserverpb.LeaseStatus;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.members.ClusterVersion;
+import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.mvcc.KvException;
+import io.raftkv.server.mvcc.ResponseLimit;
+import io.raftkv.server.mvcc.StoredLease;
+import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.proto.RenewLeasesAnswer;
+import io.raftkv.server.rights.Access;
+import io.raftkv.server.rights.Caller;
+import io.raftkv.server.state.MvccStore;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Processes client requests about leases, on any member. Independent of gRPC. All methods return immediately.
+ * Futures fail as those of {@link ReplicatedStore} do.
+ */
+public final class LeaseRequests {
+
+    /** The longest TTL, in seconds; as in etcd. */
+    private static final long MAX_TTL = 9_000_000_000L;
+
+    /** The remaining time of an expired or unknown lease, as in etcd. */
+    private static final long NOTHING_LEFT = -1;
+
+    private final ReplicatedStore replicated;
+    private final MvccStore store;
+    private final ClusterVersion level;
+    private final Lessor lessor;
+    private final Renewals renewals;
+    private final RandomGenerator random;
+    private final long minTtl;
+
+    /**
+     * Creates the service for this member's cluster.
+     *
+     * @param random draws the ids of leases; thread-safe
+     * @param electionTimeout the minimum TTL is one and a half times as long
+     */
+    public LeaseRequests(
+            ReplicatedStore replicated,
+            MvccStore store,
+            ClusterVersion level,
+            Lessor lessor,
+            RandomGenerator random,
+            Duration electionTimeout) {
+        this.replicated = replicated;
+        this.store = store;
+        this.level = level;
+        this.lessor = lessor;
+        this.random = random;
+        this.minTtl = Math.ceilDiv(electionTimeout.toMillis() * 3, 2_000);
+        this.renewals = new Renewals((caller, ids) -> level.proposeAs(
+                caller, InternalRequest.newBuilder().setRenewLeases(ids).build(), RenewLeasesAnswer.class));
+    }
+
+    /** Like {@link #grant(LeaseGrantRequest, Caller)}, for the member itself. */
+    public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
+        return grant(request, Caller.MEMBER);
+    }
+
+    /**
+     * Grants a lease. If the request has no id, the lease gets a random one. If the TTL is too short, it is raised to
+     * the minimum.
+     */
+    public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, Caller caller) {
+        if (request.getTTL() > MAX_TTL) {
+            return CompletableFuture.failedFuture(new KvException(KvError.LEASE_TTL_TOO_LARGE));
+        }
+        var granted = LeaseGrantRequest.newBuilder()
+                .setID(request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID())
+                .setTTL(Math.max(minTtl, request.getTTL()));
+        return onceKnown(() -> replicated
+                .as(caller)
+                .proposeAsCaller(
+                        InternalRequest.newBuilder().setGrantLease(granted).build(), LeaseGrantResponse.class));
+    }
+
+    /** Like {@link #revoke(LeaseRevokeRequest, Caller)}, for the member itself. */
+    public CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {
+        return revoke(request, Caller.MEMBER);
+    }
+
+    /** Ends a lease and deletes its keys, which the caller needs the right to write. */
+    public CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Caller caller) {
+        return onceKnown(() -> replicated
+                .as(caller)
+                .proposeAsCaller(
+                        InternalRequest.newBuilder().setRevokeLease(request).build(), LeaseRevokeResponse.class));
+    }
+
+    /** Renews a lease for its full TTL. Completes with the TTL in seconds, or with 0 if the lease does not exist. */
+    public CompletableFuture<Long> keepAlive(long id) {
+        return keepAlive(id, Caller.MEMBER);
+    }
+
+    /**
+     * Like {@link #keepAlive(long)}, for a caller who needs the right to write the lease's keys. That is checked when the
+     * renewal is applied, and also beforehand, because members of earlier releases apply it unchecked.
+     */
+    public CompletableFuture<Long> keepAlive(long id, Caller caller) {
+        if (!store.auth().isEnabled()) {
+            return onceKnown(() -> renewals.renew(id, caller));
+        }
+        return replicated
+                .readNow(() -> {
+                    store.requireWriteOfLease(id, caller);
+                    return id;
+                })
+                .thenCompose(permitted -> onceKnown(() -> renewals.renew(id, caller)));
+    }
+
+    /** The remaining time of a lease and, if requested, its keys, which the caller then needs the right to read. */
+    public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(
+            LeaseTimeToLiveRequest request, Caller caller, ResponseLimit room) {
+        return replicated.read(() -> {
+            var response = LeaseTimeToLiveResponse.newBuilder()
+                    .setHeader(store.header())
+                    .setID(request.getID());
+            new Access(store.auth(), caller).requireUser();
+            var lease = store.lease(request.getID());
+            if (lease == null) {
+                return response.setTTL(NOTHING_LEFT).build();
+            }
+            if (request.getKeys()) {
+                response.addAllKeys(store.keysOf(lease.id(), caller, room));
+            }
+            return response.setTTL(lessor.secondsLeft(lease))
+                    .setGrantedTTL(lease.ttlSeconds())
+                    .build();
+        });
+    }
+
+    /** The ids of all leases. The caller needs the right to read their keys. */
+    public CompletableFuture<LeaseLeasesResponse> all(Caller caller, ResponseLimit room) {
+        return replicated.read(() -> {
+            var response = LeaseLeasesResponse.newBuilder().setHeader(store.header());
+            for (StoredLease lease : store.leases(caller, room)) {
+                response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
+            }
+            return response.build();
+        });
+    }
+
+    /** Makes a request only if all members support leases. */
+    private <T> CompletableFuture<T> onceKnown(Supplier<CompletableFuture<T>> request) {
+        return level.ifReached(ClusterVersion.LEASES, KvError.NOT_CAPABLE, request);
+    }
+}

@@ -1,0 +1,11 @@
+package io.raftkv.server.lock;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * A client's place in a {@link LockQueue}.
+ *
+ * @param key the client's key
+ * @param created the key's create revision, which determines the order in the line
+ */
+public record QueueEntry(ByteString key, long created) {}

@@ -1,0 +1,298 @@
+package io.raftkv.server.machine;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.raft.host.HostConfig;
+import io.raftkv.raft.host.RaftHost;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.Scheduler;
+import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.backup.restore.StoreRestore;
+import io.raftkv.server.keyspace.Launch;
+import io.raftkv.server.keyspace.LocalReplicas;
+import io.raftkv.server.keyspace.NamedEnvironment;
+import io.raftkv.server.lifecycle.AfterWrites;
+import io.raftkv.server.lifecycle.Lifecycle;
+import io.raftkv.server.lifecycle.SharedScheduler;
+import io.raftkv.server.members.FormerData;
+import io.raftkv.server.store.OrderedStore;
+import io.raftkv.server.store.rocksdb.SharedRocks;
+import io.raftkv.server.upkeep.DiskUse;
+import io.raftkv.server.upkeep.FreeSpaceWatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This machine's replicas of the keyspaces besides the first. {@code <data-dir>/keyspaces/raft} holds their logs and
+ * the journal, {@code <data-dir>/keyspaces/store} their keys and values. Both are created with the first replica.
+ *
+ * <p>Only one thread at a time may change the replicas.
+ */
+final class HostedReplicas implements LocalReplicas, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HostedReplicas.class);
+
+    /** Covers the regular flush after a write, and the merging of files that it may begin. */
+    private static final Duration FREE_SPACE_WINDOW = Duration.ofSeconds(90);
+
+    /** A full disk refuses writes, so they cannot be the only occasion to check it. */
+    private static final Duration FREE_SPACE_AT_REST = Duration.ofSeconds(10);
+
+    /** Starts the parts of a replica. */
+    @FunctionalInterface
+    interface Opener {
+        /**
+         * Returns the node, and adds everything that must be closed to {@code parts}.
+         *
+         * @param hosted the environment for the node
+         * @param checks runs regular checks
+         * @param onWrite must be called after each write to the store
+         */
+        RaftNode<?> open(
+                Launch launch,
+                Environment hosted,
+                Scheduler checks,
+                OrderedStore store,
+                Runnable onWrite,
+                Lifecycle parts);
+    }
+
+    /** What the replicas share, and the parts that {@link #close} closes after them. */
+    private record Shared(
+            RaftHost host, SharedRocks rocks, SharedScheduler checks, AfterWrites freeSpace, Lifecycle parts) {}
+
+    private final ThisMachine machine;
+    private final Environment environment;
+    private final Opener opener;
+    private final Path directory;
+    private final Map<Replica, Lifecycle> running = new HashMap<>();
+    private final Map<Replica, RaftNode<?>> nodes = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> failure = new CompletableFuture<>();
+    private volatile @Nullable Shared shared;
+    private boolean isClosed;
+
+    /**
+     * Opens nothing yet.
+     *
+     * @param environment its loops share their threads
+     */
+    HostedReplicas(ThisMachine machine, Environment environment, Opener opener) {
+        this.machine = machine;
+        this.environment = environment;
+        this.opener = opener;
+        this.directory = machine.config().dataDir().resolve("keyspaces");
+    }
+
+    /**
+     * Recovers the shared storage, if this machine has ever had a replica. If it is damaged, no replica can run, and it is
+     * moved aside: the first keyspace goes on, and the cluster replaces those that have a majority elsewhere.
+     *
+     * @return the ids of the stores that were {@linkplain PreparedStores prepared} before
+     * @throws StorageException if it cannot be used for another reason
+     */
+    List<Long> openIfExists() {
+        try {
+            return Files.exists(directory)
+                    ? open().rocks().ids().headSet(0L).stream().toList()
+                    : List.of();
+        } catch (StorageException e) {
+            if (!e.isLostData()) {
+                throw e;
+            }
+            Path aside = FormerData.moveKeyspacesAside(machine.config().dataDir());
+            LOG.error(
+                    "the storage of the keyspaces is damaged, and was moved aside; the cluster replaces its replicas. If kvctl"
+                            + " keyspace list shows one without a majority, use kvutl recover --save on that directory to={} cause={}",
+                    aside,
+                    String.valueOf(e.getMessage()).replaceFirst("(\\. Rebuild |; stop this server).*", ""));
+            return List.of();
+        }
+    }
+
+    /** The database of all stores. Any thread may call it. */
+    SharedRocks rocks() {
+        return open().rocks();
+    }
+
+    private synchronized Shared open() {
+        if (isClosed) {
+            throw new CancellationException("the server is stopping");
+        }
+        if (shared == null) {
+            var parts = new Lifecycle();
+            try {
+                shared = open(parts);
+            } catch (RuntimeException | Error e) {
+                parts.close();
+                throw e;
+            }
+        }
+        return shared;
+    }
+
+    private Shared open(Lifecycle parts) {
+        var config = HostConfig.of(
+                        machine.identity().clusterId(), machine.identity().memberId())
+                .withElectionTimeout(machine.config().timers().electionTimeout());
+        var rocks = parts.add(SharedRocks.open(directory.resolve("store")));
+        var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
+        var unused = host.failure().whenComplete((none, cause) -> fail(cause));
+        var checks = parts.add(new SharedScheduler(environment));
+        var watch = new FreeSpaceWatch(rocks::followFreeSpace, nodes.values());
+        var freeSpace = parts.add(new AfterWrites(checks, "free-space", watch, FREE_SPACE_WINDOW, FREE_SPACE_AT_REST));
+        ThisMachine.flushRegularly(rocks::flushIfThereIsRoom, parts);
+        new DiskUse(machine.config().dataDir())
+                .registerKeyspaces(machine.meters().registry());
+        return new Shared(host, rocks, checks, freeSpace, parts);
+    }
+
+    private void fail(Throwable failed) {
+        var cause = RaftNode.causeOf(failed);
+        if (!failure.isDone()) {
+            LOG.error(
+                    "the storage of the keyspaces failed; fix the cause, then restart this server. cause={}",
+                    cause.getMessage());
+            failure.completeExceptionally(cause);
+        }
+    }
+
+    @Override
+    public List<Replica> list() {
+        return shared == null ? List.of() : shared.host().replicas();
+    }
+
+    @Override
+    public boolean has(Replica replica) {
+        return shared != null
+                && shared.host().has(replica)
+                && shared.rocks().ids().contains(replica.server());
+    }
+
+    /** The store is created last and deleted first, so {@link #list} finds every replica by its directory. */
+    @Override
+    public void create(Replica replica) {
+        var storage = open();
+        storage.host().create(replica);
+        try (var store = storage.rocks().store(replica.server())) {
+            store.flush();
+        }
+    }
+
+    /** The store gets its id last, so an interruption leaves it for the next attempt. */
+    @Override
+    public boolean adopt(Launch founder) {
+        var storage = shared;
+        long origin = founder.keyspace().origin();
+        if (storage == null || !storage.rocks().ids().contains(origin)) {
+            return false;
+        }
+        storage.host().create(founder.replica(), StoreRestore.logStart(founder.configuration()));
+        return storage.rocks().rename(origin, founder.replica().server());
+    }
+
+    @Override
+    public RaftNode<?> start(Launch launch) {
+        var storage = open();
+        var replica = launch.replica();
+        var parts = new Lifecycle();
+        try {
+            var hosted = launch.environment(storage.host().environmentOf(replica));
+            var store = parts.add(storage.rocks().store(replica.server()));
+            var node = opener.open(
+                    launch,
+                    hosted,
+                    NamedEnvironment.of(storage.checks(), launch.keyspace().name()),
+                    store,
+                    storage.freeSpace()::written,
+                    parts);
+            var unused = node.failure().whenComplete((none, cause) -> {
+                if (isOfTheDisk(RaftNode.causeOf(cause), storage.rocks())) {
+                    fail(cause);
+                }
+            });
+            running.put(replica, parts);
+            nodes.put(replica, node);
+            return node;
+        } catch (RuntimeException | Error e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    /** Whether the file system or RocksDB has reported an error. Wrong contents concern only one replica. */
+    private static boolean isOfTheDisk(Throwable failure, SharedRocks rocks) {
+        return failure instanceof StorageException ofStorage
+                && failure.getCause() != null
+                && !(failure.getCause() instanceof InvalidProtocolBufferException)
+                && (!ofStorage.isLostData() || rocks.hasFailed());
+    }
+
+    @Override
+    public void stop(Replica replica) {
+        nodes.remove(replica);
+        var parts = running.remove(replica);
+        if (parts != null) {
+            parts.close();
+        }
+    }
+
+    @Override
+    public void delete(Replica replica) {
+        if (shared != null) {
+            shared.freeSpace().written();
+            shared.rocks().delete(replica.server());
+            shared.host().delete(replica);
+        }
+    }
+
+    @Override
+    public long roomBytes() {
+        try {
+            return NioDisk.usableBytes(machine.config().dataDir());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The nodes that have been started and not stopped. Any thread may call it. */
+    Collection<RaftNode<?>> nodes() {
+        return nodes.values();
+    }
+
+    /** Completes exceptionally if the journal or the disk has failed. The process should then end. */
+    CompletionStage<Void> failure() {
+        return failure;
+    }
+
+    /** Stops all replicas at the same time, because each waits for the disk. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        nodes.clear();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            running.values().forEach(parts -> threads.execute(parts::close));
+        }
+        if (shared != null) {
+            shared.parts().close();
+        }
+    }
+}

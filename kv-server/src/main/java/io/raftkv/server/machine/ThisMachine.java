@@ -1,0 +1,100 @@
+package io.raftkv.server.machine;
+
+import io.grpc.BindableService;
+import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.node.Environment;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.transport.GrpcTransport;
+import io.raftkv.raft.transport.GrpcTransportConfig;
+import io.raftkv.server.api.PeerDiscoveryService;
+import io.raftkv.server.api.admission.ObservedCalls;
+import io.raftkv.server.auth.Tokens;
+import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.config.RequestLimits;
+import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.lifecycle.Lifecycle;
+import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.PeerClient;
+import io.raftkv.server.observe.Meters;
+import io.raftkv.server.replica.ReplicaResources;
+import io.raftkv.server.replica.ReplicaSettings;
+import io.raftkv.server.state.KvResult;
+import io.raftkv.server.state.KvStateMachine;
+import io.raftkv.server.state.MvccStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * What a server has once, however many keyspaces it carries.
+ *
+ * @param identity this machine as a member of the first keyspace
+ * @param clock monotonic nanoseconds
+ * @param transport carries the messages of all Raft groups
+ * @param discovery answers the requests of other machines outside of Raft
+ * @param peers sends such requests
+ * @param tokens prove the identity of the first keyspace's clients
+ * @param observer sees the calls of all clients
+ */
+public record ThisMachine(
+        ServerConfig config,
+        ClusterIdentity identity,
+        LongSupplier clock,
+        Meters meters,
+        GrpcTransport transport,
+        PeerDiscoveryService discovery,
+        PeerClient peers,
+        Tokens tokens,
+        ObservedCalls observer) {
+
+    /**
+     * The maximum size of a message between members: the largest request that any member may have accepted, plus what a
+     * leader sends at once. It does not depend on this member's flags, because a request accepted under a larger {@code
+     * --max-request-bytes} still has to reach every member.
+     */
+    private static final int MAX_PEER_MESSAGE_BYTES = Math.toIntExact(
+            RequestLimits.LARGEST_REQUEST_BYTES + RaftConfig.Windows.DEFAULTS.maxAppendBytes() + (1 << 20));
+
+    /** The maximum amount of data queued for one peer. */
+    private static final long MAX_QUEUED_BYTES_PER_PEER = 64L << 20;
+
+    /**
+     * Prepares the transport; the node of the first keyspace starts it.
+     *
+     * @param services further services of the peer port
+     */
+    public static GrpcTransport transport(
+            ServerConfig config, ClusterIdentity identity, List<BindableService> services, Meters meters) {
+        var listen = config.peer().listen().stream()
+                .map(url -> url.resolve("--listen-peer-urls"))
+                .toList();
+        // The map of peers is empty, because the node takes their addresses from the Raft configuration.
+        var transport = new GrpcTransport(
+                GrpcTransportConfig.of(identity.clusterId(), Catalog.FIRST_GROUP, identity.memberId(), listen, Map.of())
+                        .withLimits(MAX_PEER_MESSAGE_BYTES, MAX_QUEUED_BYTES_PER_PEER)
+                        .withSecurity(config.peerSecurity())
+                        .withServices(services),
+                meters.registry());
+        // Others may send messages for a replica before this machine has heard of it. They will repeat them.
+        transport.onFreight(early -> {});
+        return transport;
+    }
+
+    /** Starts the node of a replica, which its lifecycle closes. */
+    static RaftNode<KvResult> startNode(
+            ReplicaSettings settings, ReplicaResources resources, Environment environment, MvccStore store) {
+        var stateMachine = new KvStateMachine(store, resources.random(), resources.resultBytes());
+        return resources
+                .lifecycle()
+                .add(RaftNode.start(settings.node(), environment, stateMachine, resources.registry()));
+    }
+
+    /** Without a majority, a member that has crashed cannot apply its log again, and serves only what its store has. */
+    static void flushRegularly(Runnable flush, Lifecycle parts) {
+        parts.repeatBlocking("store-flush", Duration.ofMinutes(1), Duration.ofMinutes(1), () -> {
+            flush.run();
+            return true;
+        });
+    }
+}

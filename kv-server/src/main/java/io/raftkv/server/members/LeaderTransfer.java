@@ -1,0 +1,91 @@
+package io.raftkv.server.members;
+
+import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.RaftStatus;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Transfers the leadership to another voter before this server stops. The cluster then does not have to wait for an
+ * election timeout, and open requests still get a response.
+ */
+public record LeaderTransfer(RaftNode<?> node, LongSupplier clock, Duration electionTimeout) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfer.class);
+
+    private static final Duration MAX_PATIENCE = Duration.ofSeconds(2);
+
+    /**
+     * How many entries a voter may lack to be considered as the next leader. A leader under load has about that many in
+     * flight.
+     */
+    private static final long MAX_LAG_ENTRIES = 10_000;
+
+    /**
+     * Transfers the leadership if this server leads and another voter can take over. Blocks for at most an election
+     * timeout or 2 s, whichever is shorter.
+     */
+    public void run() {
+        if (!isPossible()) {
+            return;
+        }
+        var patience = electionTimeout.compareTo(MAX_PATIENCE) < 0 ? electionTimeout : MAX_PATIENCE;
+        try {
+            long leader = node.transferLeadership(0).get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            LOG.info("transferred leadership before shutdown leader={}", Long.toHexString(leader));
+        } catch (TimeoutException slow) {
+            // Expected if the whole cluster is stopped at the same time.
+            LOG.info(
+                    "leadership not transferred before shutdown reason=\"no voter took over within {} ms\"",
+                    patience.toMillis());
+        } catch (ExecutionException failed) {
+            LOG.info(
+                    "leadership not transferred before shutdown reason=\"{}\"",
+                    RaftNode.causeOf(failed).getMessage());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Transfers the leadership from a node to another voter, at a client's request. */
+    public static CompletableFuture<Void> moveLeader(RaftNode<?> node, long target) {
+        var status = node.status();
+        if (status.leader() != status.self()) {
+            return CompletableFuture.failedFuture(new MemberException(MemberError.NOT_LEADER));
+        }
+        if (!status.configuration().voters().contains(target)) {
+            return CompletableFuture.failedFuture(new MemberException(MemberError.BAD_TRANSFEREE));
+        }
+        return target == status.self()
+                ? CompletableFuture.completedFuture(null)
+                : node.transferLeadership(target).thenAccept(leader -> {});
+    }
+
+    /** Starts a transfer if this server leads and another voter can take over. Does not block. */
+    void begin() {
+        if (isPossible()) {
+            var unused = node.transferLeadership(0);
+        }
+    }
+
+    private boolean isPossible() {
+        var status = node.status();
+        return status.leader() == status.self()
+                && !node.failure().toCompletableFuture().isDone()
+                && status.progress().stream().anyMatch(peer -> couldLead(peer, status));
+    }
+
+    private boolean couldLead(PeerProgress peer, RaftStatus status) {
+        return status.configuration().isVoter(peer.server())
+                && peer.state() == PeerProgress.State.REPLICATE
+                && status.lastLogIndex() - peer.matchIndex() <= MAX_LAG_ENTRIES
+                && clock.getAsLong() - peer.lastContactNanos() < electionTimeout.toNanos();
+    }
+}

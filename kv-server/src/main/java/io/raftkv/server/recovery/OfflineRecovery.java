@@ -1,0 +1,171 @@
+package io.raftkv.server.recovery;
+
+import io.raftkv.client.ctl.BackupCatalog;
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.backup.restore.BackupException;
+import io.raftkv.server.backup.restore.Restore;
+import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.StoredIdentity;
+import io.raftkv.server.store.rocksdb.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recovers all keyspaces from the data directories that are left of a cluster. All methods throw {@link BackupException} if
+ * a directory cannot be read, because the result might then silently lack its writes.
+ *
+ * @param survivors these are never changed
+ * @param report receives a line for each keyspace, and for each damaged replica
+ * @param progress receives a line now and then
+ */
+public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Consumer<String> progress) {
+
+    /** Only reports. Needs temporary space for a copy of the logs. */
+    public void dryRun() throws BackupException {
+        recover(Path.of(System.getProperty("java.io.tmpdir")), null);
+    }
+
+    /** Writes a backup into a directory that does not exist or is empty. */
+    public void save(Path backup) throws BackupException {
+        requireApart(backup);
+        try {
+            NioDisk.open(backup);
+        } catch (StorageException e) {
+            throw new BackupException(String.valueOf(e.getMessage()), e);
+        }
+        try (var files = Files.list(backup)) {
+            if (files.findAny().isPresent()) {
+                throw new BackupException(backup + " is not empty: choose another directory");
+            }
+        } catch (IOException e) {
+            throw new BackupException(backup + " cannot be read: " + FileTrouble.reason(e), e);
+        }
+        if (recover(backup, backup).keyspaces().stream()
+                .allMatch(each -> each.state() == BackupCatalog.State.MISSING)) {
+            throw new BackupException("no keyspace has a surviving replica with data; restore a backup");
+        }
+    }
+
+    /** Writes the data directory of a member of the new cluster, as if {@code target} had the survivors as its source. */
+    public Restore.Result restoreAs(Restore target) throws BackupException {
+        requireApart(target.dataDir());
+        Restore.requireEmpty(target.dataDir());
+        var work = target.dataDir().resolve("recovering");
+        try {
+            try {
+                var result = restoreIn(work, target);
+                for (String part : StoppedMember.PARTS) {
+                    move(work.resolve("new").resolve(part), target.dataDir());
+                }
+                return result;
+            } finally {
+                DirectoryTree.delete(work);
+            }
+        } catch (IOException e) {
+            throw new BackupException(
+                    "data directory " + target.dataDir() + " cannot be written to: " + FileTrouble.reason(e), e);
+        }
+    }
+
+    /** Writes the directory {@code new} in {@code work}. */
+    Restore.Result restoreIn(Path work, Restore target) throws BackupException, IOException {
+        var backup = work.resolve("backup");
+        try {
+            NioDisk.open(backup);
+        } catch (StorageException e) {
+            throw new BackupException(String.valueOf(e.getMessage()), e);
+        }
+        if (recover(work, backup).keyspaces().getFirst().state() == BackupCatalog.State.MISSING) {
+            throw new BackupException(
+                    "the keyspace default has no surviving replica, and it has the users and the list of"
+                            + " keyspaces. Restore a backup; 'kvutl recover --save' saves the other keyspaces");
+        }
+        progress.accept("writing the new data directory");
+        var result = new Restore(
+                        backup,
+                        target.digestPolicy(),
+                        target.store(),
+                        target.own(),
+                        target.members(),
+                        target.token(),
+                        work.resolve("new"),
+                        progress)
+                .run();
+        DirectoryTree.delete(backup);
+        return result;
+    }
+
+    /** Moves a file into a directory, durably, if it exists. */
+    static void move(Path file, Path directory) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            NioDisk.open(directory).forceDirectory("");
+        }
+    }
+
+    private void requireApart(Path target) throws BackupException {
+        for (Path survivor : survivors) {
+            if (target.toAbsolutePath()
+                    .normalize()
+                    .startsWith(survivor.toAbsolutePath().normalize())) {
+                throw new BackupException("cannot write to " + target + ", because recovery never changes " + survivor
+                        + ": choose another directory");
+            }
+        }
+    }
+
+    private BackupCatalog recover(Path scratch, @Nullable Path backup) throws BackupException {
+        var members = new ArrayList<StoppedMember>();
+        try {
+            try {
+                for (Path directory : survivors) {
+                    open(directory, scratch, members);
+                }
+                var catalog = new BackupCatalog(new RecoveryFromSurvivors(members, backup, report, progress).all());
+                if (backup != null) {
+                    catalog.writeTo(backup);
+                }
+                return catalog;
+            } finally {
+                for (StoppedMember member : members) {
+                    member.close();
+                }
+            }
+        } catch (IOException | StorageException e) {
+            throw new BackupException(
+                    "recovery failed while it worked in " + scratch + ": " + FileTrouble.reason(e), e);
+        }
+    }
+
+    private void open(Path directory, Path scratch, List<StoppedMember> members) throws BackupException, IOException {
+        ClusterIdentity owner;
+        try {
+            StoppedMember.requireStopped(directory);
+            owner = StoredIdentity.of(directory);
+        } catch (IOException | StartRefusedException e) {
+            throw new BackupException(directory + " cannot be used: " + FileTrouble.reason(e), e);
+        }
+        if (owner == null) {
+            throw new BackupException(
+                    directory + " is not the data directory of a member: it has no file 'member'. Check the"
+                            + " path, and that its disk is mounted");
+        }
+        if (!members.isEmpty() && members.getFirst().owner().clusterId() != owner.clusterId()) {
+            throw new BackupException(
+                    directory + " belongs to cluster " + owner.hexClusterId() + ", but " + survivors.getFirst() + " to "
+                            + members.getFirst().owner().hexClusterId() + "; name the directories of one cluster");
+        }
+        progress.accept("reading " + directory);
+        members.add(StoppedMember.open(directory, owner, scratch));
+    }
+}

@@ -1,0 +1,270 @@
+package io.raftkv.server.replica;
+
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.api.KeyspacesService;
+import io.raftkv.server.api.route.ServedKeyspace;
+import io.raftkv.server.auth.AuthCopy;
+import io.raftkv.server.config.Retention;
+import io.raftkv.server.config.Url;
+import io.raftkv.server.keyspace.FirstKeyspace;
+import io.raftkv.server.kv.ReplicatedStore;
+import io.raftkv.server.kv.SpaceQuota;
+import io.raftkv.server.lifecycle.AfterWrites;
+import io.raftkv.server.members.ClusterVersion;
+import io.raftkv.server.members.MemberChanges;
+import io.raftkv.server.members.MemberDirectory;
+import io.raftkv.server.members.MemberIds;
+import io.raftkv.server.mvcc.RequestChecker;
+import io.raftkv.server.observe.HealthPage;
+import io.raftkv.server.observe.HttpEndpoints;
+import io.raftkv.server.observe.HttpPage;
+import io.raftkv.server.observe.ProbePage;
+import io.raftkv.server.proto.MemberAttributes;
+import io.raftkv.server.state.KvResult;
+import io.raftkv.server.state.MvccStore;
+import io.raftkv.server.upkeep.Alarms;
+import io.raftkv.server.upkeep.AutoCompaction;
+import io.raftkv.server.upkeep.CorruptionCheck;
+import io.raftkv.server.upkeep.MemberHealth;
+import io.raftkv.server.upkeep.PeerHashes;
+import io.raftkv.server.upkeep.QuotaWatch;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This machine's replica of one keyspace: its store, the node that applies the log to it, the loops that keep it in
+ * order, and its {@linkplain ReplicaServices services}. Thread-safe.
+ */
+public final class Replica {
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+    /** Three members can fill their windows for large proposals, and the leader still accepts small ones. */
+    private static final int WINDOWS_PER_LEADER = 4;
+
+    /** How long the size of the store is watched after a write. Longer than a cleared alarm stays cleared. */
+    private static final Duration QUOTA_WINDOW = Duration.ofSeconds(5);
+
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private final ReplicaSettings settings;
+    private final ReplicaResources resources;
+    private final RaftNode<KvResult> node;
+    private final MvccStore store;
+    private final SpaceQuota quota;
+    private final ReplicatedStore requests;
+    private final ClusterVersion version;
+    private final Alarms alarms;
+    private final MemberDirectory members;
+    private final MemberChanges memberChanges;
+    private final AfterWrites quotaWatch;
+    private final ReplicaServices services;
+
+    /**
+     * Starts all other parts for a node that takes part in its group. Closing the resources' lifecycle stops them.
+     *
+     * @param node has {@link ReplicaSettings#node} as its configuration, and applies its log to {@code store}
+     */
+    public static Replica open(
+            ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
+        return new Replica(settings, resources, node, store);
+    }
+
+    private Replica(ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
+        this.settings = settings;
+        this.resources = resources;
+        this.node = node;
+        this.store = store;
+        var limits = settings.limits();
+        store.compaction().start(resources.scheduler());
+        this.quota = new SpaceQuota(settings.upkeep().quotaBytes(), store::sizeInBytes, store.compaction());
+        this.requests = new ReplicatedStore(
+                        node,
+                        store,
+                        new RequestChecker(limits.maxTxnOps()),
+                        limits.maxRequestBytes(),
+                        resources.readers(),
+                        quota,
+                        settings.node().raft().windows().maxUncommittedBytes() / WINDOWS_PER_LEADER)
+                .readableAfter(node.read().handle((index, noLeader) -> null));
+        this.version = new ClusterVersion(node, requests);
+        this.alarms = new Alarms(requests, store, version);
+        alarms.register(resources.registry());
+        this.members = new MemberDirectory(node, requests, settings.self().founderNames(), resources.timer());
+        this.memberChanges = new MemberChanges(
+                node,
+                members,
+                requests,
+                version,
+                new MemberIds(settings.clusterId(), resources.random()),
+                limits.maxLearners(),
+                limits.memberSafety());
+        this.quotaWatch = watchQuota();
+        compactAutomatically();
+        repeatUntilDone("announcement", this::announce);
+        this.services = new ReplicaServices(this, settings, resources, version, firstUsers());
+    }
+
+    /** A machine may have hundreds of hosted replicas, so these check nothing while they are idle. */
+    private AfterWrites watchQuota() {
+        long self = settings.node().raft().self();
+        boolean isFirst = resources.hosting() == null;
+        var watch = isFirst
+                ? new QuotaWatch(store, quota, alarms, self)
+                : new QuotaWatch(store, quota, alarms, self, settings.keyspace());
+        var afterWrites = resources
+                .lifecycle()
+                .add(new AfterWrites(resources.checks(), "quota", watch, QUOTA_WINDOW, isFirst ? RETRY : null));
+        store.onWrite(afterWrites::written);
+        return afterWrites;
+    }
+
+    private void compactAutomatically() {
+        var retention = settings.upkeep().retention();
+        if (!retention.equals(Retention.EVERYTHING)) {
+            var compaction =
+                    new AutoCompaction(retention, () -> node.status().role() == RoleName.LEADER, store, requests);
+            resources.lifecycle().run(resources.checks(), "auto-compaction", compaction);
+        }
+    }
+
+    /** Tells the group this member's name, client URLs and version, which the Raft configuration lacks, unless it knows them. */
+    private CompletableFuture<?> announce() {
+        var attributes = MemberAttributes.newBuilder()
+                .setId(settings.node().raft().self())
+                .setName(settings.self().name())
+                .addAllClientUrls(
+                        settings.self().clientUrls().stream().map(Url::toString).toList())
+                .setLevel(ClusterVersion.OWN)
+                .build();
+        return requests.linearize()
+                .thenCompose(index -> requests.memberAttributes())
+                .thenCompose(known -> known.contains(attributes)
+                        ? CompletableFuture.completedFuture(attributes)
+                        : requests.remember(attributes));
+    }
+
+    /** Copies the users without waiting for a client, so that later changes in the first keyspace have no effect here. */
+    private AuthCopy firstUsers() {
+        var hosting = resources.hosting();
+        if (hosting == null || !settings.copiesAuth()) {
+            return AuthCopy.NONE;
+        }
+        var copy = AuthCopy.of(hosting.first().store()::auth, store, requests);
+        repeatUntilDone("auth-copy", copy::ensure);
+        return copy;
+    }
+
+    /** For a request that is harmless to repeat. Gives up when the node has stopped. */
+    private void repeatUntilDone(String what, Supplier<CompletableFuture<?>> request) {
+        var unused = request.get().whenComplete((done, failure) -> {
+            if (failure != null && !(RaftNode.causeOf(failure) instanceof RaftException.Stopped)) {
+                LOG.debug("a request of this member failed, will try again request={}", what, failure);
+                var later = resources.timer().apply(RETRY).thenRun(() -> repeatUntilDone(what, request));
+            }
+        });
+    }
+
+    /** Compares the replicas' data regularly, if the settings ask for it. Returns the check, for other occasions. */
+    public CorruptionCheck checkForCorruption(PeerHashes peers) {
+        var interval = settings.upkeep().corruptCheckTime();
+        var check = new CorruptionCheck(node::status, store, requests, peers, alarms, interval);
+        if (interval.isPositive()) {
+            resources.lifecycle().run(resources.checks(), "corruption-check", check);
+        }
+        return check;
+    }
+
+    /** Opens the services for the clients of a replica that does not manage other keyspaces. May be called once. */
+    public ServedKeyspace serve() {
+        return serve(
+                KeyspacesService.of(settings.keyspace()), () -> false, new HttpEndpoints(healthPages(TreeMap::new)));
+    }
+
+    /**
+     * Opens the services for clients. May be called once.
+     *
+     * @param isRetiring whether this member is about to be removed, and so must turn clients away from the data
+     */
+    public ServedKeyspace serve(KeyspacesService keyspaces, BooleanSupplier isRetiring, HttpEndpoints pages) {
+        return services.open(keyspaces, isRetiring, pages);
+    }
+
+    /**
+     * The pages {@code /health}, {@code /livez} and {@code /readyz}.
+     *
+     * @param troubles the other keyspaces that cannot take writes, with the reasons
+     */
+    public Map<String, HttpPage> healthPages(Supplier<SortedMap<String, String>> troubles) {
+        var health = new MemberHealth(node, store);
+        var patience = settings.node().requestTimeout();
+        var pages = new HashMap<>(ProbePage.pages(health, patience));
+        pages.put("/health", new HealthPage(health, patience, troubles));
+        return pages;
+    }
+
+    /** Sets the size of the store at which puts are refused; 0 or negative for none. Does not block. */
+    public void setQuota(long bytes) {
+        if (Math.max(0, bytes) != quota.bytes()) {
+            quota.resize(bytes);
+            quotaWatch.written(); // the store may be larger than the new quota
+        }
+    }
+
+    /** Sets the requests per second that a hosted replica admits; 0 for no limit. Does not block. */
+    public void setRate(int requestsPerSecond) {
+        services.setRate(requestsPerSecond);
+    }
+
+    public ReplicaSettings settings() {
+        return settings;
+    }
+
+    public RaftNode<KvResult> node() {
+        return node;
+    }
+
+    /** The applied data. */
+    public MvccStore store() {
+        return store;
+    }
+
+    /** Processes the requests of this member itself, without any check of a caller. */
+    public ReplicatedStore requests() {
+        return requests;
+    }
+
+    public MemberDirectory members() {
+        return members;
+    }
+
+    public MemberChanges memberChanges() {
+        return memberChanges;
+    }
+
+    /** This replica of the first keyspace, as the control plane sees it. */
+    public FirstKeyspace withCatalog() {
+        return new FirstKeyspace(node, store, requests);
+    }
+
+    Alarms alarms() {
+        return alarms;
+    }
+
+    SpaceQuota quota() {
+        return quota;
+    }
+
+    ReplicaServices services() {
+        return services;
+    }
+}

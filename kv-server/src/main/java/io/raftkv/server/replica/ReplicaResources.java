@@ -1,0 +1,57 @@
+package io.raftkv.server.replica;
+
+import io.grpc.ServerInterceptor;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.raft.node.Scheduler;
+import io.raftkv.server.api.admission.OpenCalls;
+import io.raftkv.server.auth.Tokens;
+import io.raftkv.server.lifecycle.Lifecycle;
+import io.raftkv.server.watch.WatchMemory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a machine, real or simulated, gives to a {@link Replica}. A replica uses no other thread, clock or random number.
+ *
+ * @param lifecycle receives everything that must be closed
+ * @param scheduler runs the loops that work for clients
+ * @param checks runs the loops that only check something regularly
+ * @param timer completes after a time, without blocking a thread
+ * @param random thread-safe; makes the ids of leases, sessions and members, and the salts of passwords
+ * @param readers runs reads of the store
+ * @param passwords hashes and checks passwords; rejects work if too much is waiting
+ * @param tokens prove the identity of clients
+ * @param resultBytes limits what is built for clients before their connections can be charged: the responses of one batch
+ *     of writes, and the events of one revision. Its watches may take half as much
+ * @param observer sees all calls, for meters and logs
+ * @param registry receives the meters of its parts
+ * @param hosting null for the first keyspace
+ */
+public record ReplicaResources(
+        Lifecycle lifecycle,
+        Scheduler scheduler,
+        Scheduler checks,
+        Function<Duration, CompletableFuture<Void>> timer,
+        RandomGenerator random,
+        Executor readers,
+        Executor passwords,
+        Tokens tokens,
+        long resultBytes,
+        ServerInterceptor observer,
+        MeterRegistry registry,
+        @Nullable Hosting hosting) {
+
+    /**
+     * What the replicas of the keyspaces besides the first share on their machine.
+     *
+     * @param first knows the machines, and the users who may back up the cluster
+     * @param calls limits their calls together
+     * @param watches limits the memory of their watches together
+     * @param registry receives the few meters that have the name of the keyspace as a label
+     */
+    public record Hosting(Replica first, OpenCalls calls, WatchMemory watches, MeterRegistry registry) {}
+}

@@ -1,0 +1,211 @@
+package io.raftkv.server.replica;
+
+import com.google.protobuf.Message;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.raftkv.server.api.AuthService;
+import io.raftkv.server.api.BackupService;
+import io.raftkv.server.api.ClusterService;
+import io.raftkv.server.api.ElectionService;
+import io.raftkv.server.api.KeyspacesService;
+import io.raftkv.server.api.KvService;
+import io.raftkv.server.api.LeaseService;
+import io.raftkv.server.api.LockService;
+import io.raftkv.server.api.MaintenanceService;
+import io.raftkv.server.api.ReplicasService;
+import io.raftkv.server.api.ResponseHeaders;
+import io.raftkv.server.api.SessionService;
+import io.raftkv.server.api.WatchService;
+import io.raftkv.server.api.admission.Authentication;
+import io.raftkv.server.api.admission.LeaderRequired;
+import io.raftkv.server.api.admission.OpenCalls;
+import io.raftkv.server.api.admission.RateLimit;
+import io.raftkv.server.api.route.ServedKeyspace;
+import io.raftkv.server.auth.AuthCopy;
+import io.raftkv.server.auth.AuthRequests;
+import io.raftkv.server.auth.Logins;
+import io.raftkv.server.auth.PasswordWorker;
+import io.raftkv.server.auth.Passwords;
+import io.raftkv.server.lease.LeaseRequests;
+import io.raftkv.server.lease.Lessor;
+import io.raftkv.server.lock.LockQueue;
+import io.raftkv.server.lock.Waiters;
+import io.raftkv.server.members.ClusterVersion;
+import io.raftkv.server.observe.HttpEndpoints;
+import io.raftkv.server.upkeep.KeyspaceMeters;
+import io.raftkv.server.watch.WatchMemory;
+import io.raftkv.server.watch.Watches;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The gRPC services of one {@link Replica}, and the {@linkplain #interceptors order of the checks on a request}. */
+public final class ReplicaServices {
+    private final Replica replica;
+    private final ReplicaSettings settings;
+    private final ReplicaResources resources;
+    private final ReplicaResources.@Nullable Hosting hosting;
+    private final ClusterVersion version;
+    private final AuthCopy firstUsers;
+    private final ResponseHeaders headers;
+    private final OpenCalls calls;
+    private final @Nullable RateLimit rateLimit;
+    private final LeaderRequired leaderRequired;
+    private final PasswordWorker passwords;
+    private final Logins logins;
+    private final Authentication authentication;
+    private final SessionService sessions;
+
+    /** Prepares the checks. No client is served before {@code firstUsers} is there. */
+    ReplicaServices(
+            Replica replica,
+            ReplicaSettings settings,
+            ReplicaResources resources,
+            ClusterVersion version,
+            AuthCopy firstUsers) {
+        this.replica = replica;
+        this.settings = settings;
+        this.resources = resources;
+        this.hosting = resources.hosting();
+        this.version = version;
+        this.firstUsers = firstUsers;
+        var node = replica.node();
+        this.headers =
+                new ResponseHeaders(settings.clusterId(), settings.node().raft().self(), node::term);
+        replica.store().respondWith(headers::at);
+        this.calls =
+                new OpenCalls(settings.clients(), hosting == null ? "clients" : "the keyspace " + settings.keyspace());
+        this.rateLimit = hosting == null
+                ? null
+                : resources
+                        .lifecycle()
+                        .add(new RateLimit(resources.scheduler(), hosting.registry(), settings.keyspace()));
+        this.leaderRequired = resources
+                .lifecycle()
+                .add(new LeaderRequired(
+                        resources.checks(),
+                        () -> node.status().leader() != 0,
+                        settings.electionTimeout().multipliedBy(3)));
+        this.passwords = new PasswordWorker(
+                new Passwords(settings.auth().bcryptCost(), resources.random()), resources.passwords());
+        this.logins =
+                new Logins(replica.requests(), replica.store(), passwords, resources.tokens(), resources.random());
+        this.authentication = new Authentication(
+                replica.requests(), replica.store(), logins, settings.auth().commonNames(), firstUsers);
+        this.sessions = new SessionService(version, resources.random());
+    }
+
+    /**
+     * The checks on a request, in the order in which it passes them. Before these, its port has charged it to the memory
+     * budget ({@code RequestFrames}), and {@code Routes} has found its keyspace. After them, {@code ReplicatedStore}
+     * checks its content and the quota.
+     */
+    private List<ServerInterceptor> interceptors(BooleanSupplier isRetiring, Authentication users) {
+        return Stream.of(
+                        resources.observer(), // first, so that it also sees what the others refuse
+                        hosting == null ? null : hosting.calls(), // too many open calls in all hosted keyspaces?
+                        calls, // too many in this one? Is the request malformed, or the server stopping?
+                        rateLimit, // only hosted keyspaces have a rate
+                        leaderRequired.unless(isRetiring), // is there a leader, if the client demands one?
+                        users, // who is calling, and has that user the permission?
+                        sessions.tickets()) // is it a write of a session?
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** See {@link Replica#serve(KeyspacesService, BooleanSupplier, HttpEndpoints)}. */
+    ServedKeyspace open(KeyspacesService keyspaces, BooleanSupplier isRetiring, HttpEndpoints pages) {
+        var maintenance = new MaintenanceService(
+                replica.node(), replica.store(), replica.requests(), replica.alarms(), resources.registry());
+        var cluster = hosting == null
+                ? new ClusterService(replica.members(), replica.memberChanges(), replica.store())
+                : new ReplicasService(
+                        settings.keyspace(), replica.members(), hosting.first().members(), replica.store());
+        var usersOfCluster = hosting == null ? authentication : hosting.first().services().authentication;
+        var services = new ArrayList<ServerServiceDefinition>();
+        add(services, interceptors(isRetiring, authentication), aboutTheData());
+        add(services, interceptors(() -> false, authentication), List.of(maintenance, cluster, keyspaces));
+        add(
+                services,
+                interceptors(() -> false, usersOfCluster),
+                List.of(new BackupService(replica.node(), maintenance, firstUsers)));
+        var served = new ServedKeyspace(settings.clusterId(), replica.node()::status, services, pages, calls);
+        if (hosting != null) {
+            resources
+                    .lifecycle()
+                    .add(new KeyspaceMeters(
+                            hosting.registry(),
+                            settings.keyspace(),
+                            replica.node(),
+                            replica.store(),
+                            replica.quota(),
+                            served.requests()));
+        }
+        return served;
+    }
+
+    private static void add(
+            List<ServerServiceDefinition> all, List<ServerInterceptor> interceptors, List<BindableService> services) {
+        services.forEach(service -> all.add(ServerInterceptors.interceptForward(service, interceptors)));
+    }
+
+    private List<BindableService> aboutTheData() {
+        var requests = replica.requests();
+        var watches = watches();
+        var leases = leases();
+        var waiters = new Waiters(new LockQueue(requests, watches), leases);
+        return List.of(
+                new KvService(requests, settings.streams().rangePartBytes()),
+                sessions,
+                new WatchService(watches),
+                new LeaseService(leases, replica.store()::header),
+                new LockService(waiters, requests, headers),
+                new ElectionService(waiters, headers),
+                new AuthService(
+                        new AuthRequests(requests, replica.store(), version, passwords),
+                        logins,
+                        replica.store()::header));
+    }
+
+    private Watches watches() {
+        var limits = new Watches.Limits(
+                settings.clients().maxWatches(),
+                settings.clients().maxWatchesPerConnection(),
+                resources.resultBytes() / 2,
+                hosting == null ? WatchMemory.unlimited() : hosting.watches());
+        var streams = settings.streams();
+        var watches = resources
+                .lifecycle()
+                .add(new Watches(
+                        resources.scheduler(),
+                        replica.store(),
+                        resources.resultBytes(),
+                        new Watches.Settings(streams.progressInterval(), streams.fragmentBytes(), limits),
+                        headers::at));
+        watches.register(resources.registry());
+        return watches;
+    }
+
+    private LeaseRequests leases() {
+        var lessor = resources
+                .lifecycle()
+                .add(new Lessor(
+                        resources.checks(),
+                        replica.node()::status,
+                        request -> replica.requests().propose(request, Message.class),
+                        settings.electionTimeout()));
+        lessor.register(resources.registry());
+        replica.store().listenToLeases(lessor);
+        return new LeaseRequests(
+                replica.requests(), replica.store(), version, lessor, resources.random(), settings.electionTimeout());
+    }
+
+    void setRate(int requestsPerSecond) {
+        Objects.requireNonNull(rateLimit, "the first keyspace has no rate").setRate(requestsPerSecond);
+    }
+}
