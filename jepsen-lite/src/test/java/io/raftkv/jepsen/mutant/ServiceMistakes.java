@@ -136,7 +136,7 @@ final class ServiceMistakes {
                     "every user can renew every lease",
                     Trial.DRAWN,
                     1,
-                    ofServer("lease.LeaseRequests", "store.requireWriteOfLease(id, caller);", "")),
+                    ofServer("lease.LeaseRequests", "store.leases().requireWrite(id, caller);", "")),
             Mutant.of(
                     "a token stays valid after a change of the password",
                     Trial.DRAWN,
@@ -177,7 +177,7 @@ final class ServiceMistakes {
                     "a read of a recently written key needs no right",
                     Trial.DRAWN,
                     1,
-                    ofServer("state.MvccStore", "new Access(rights, caller).require(request);", "")),
+                    ofServer("state.KeyReads", "new Access(rights, caller).require(request);", "")),
             Mutant.of(
                     "a watch goes on after its user has lost the right",
                     Trial.DRAWN,

@@ -152,7 +152,7 @@ final class StoreMistakes {
                     "a member does not measure the time of leases that it has received in a snapshot",
                     Trial.DRAWN,
                     1,
-                    ofServer("state.MvccStore", "leaseListener.replaced(all);", "")),
+                    ofServer("state.LeaseTable", "leaseListener.replaced(all);", "")),
             // A member refuses writes that the others execute, so its data differs. An operator has cleared an alarm,
             // and the member is restarted later.
             Mutant.of(

@@ -57,7 +57,7 @@ public final class RangeParts {
         if (request == null) {
             throw new IllegalStateException("the last part has been read");
         }
-        ReplicatedStore.Read<RangePart> read = () -> store.rangePart(request, caller, partBytes, room);
+        ReplicatedStore.Read<RangePart> read = () -> store.keys().rangePart(request, caller, partBytes, room);
         boolean needsOnlyWhatIsHere = revision != 0 || request.getSerializable();
         return (needsOnlyWhatIsHere ? replicated.readSerializable(read) : replicated.read(read))
                 .thenApply(this::advance);

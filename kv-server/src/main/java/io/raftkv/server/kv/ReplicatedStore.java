@@ -189,8 +189,8 @@ public final class ReplicatedStore {
             return CompletableFuture.failedFuture(refused);
         }
         return request.getSerializable()
-                ? readSerializable(() -> store.range(request, caller, room))
-                : read(() -> store.range(request, caller, room));
+                ? readSerializable(() -> store.keys().range(request, caller, room))
+                : read(() -> store.keys().range(request, caller, room));
     }
 
     /**
@@ -253,8 +253,8 @@ public final class ReplicatedStore {
         }
         return switch (TxnRoute.of(request)) {
             case PROPOSE -> write(InternalRequest.newBuilder().setTxn(request).build(), TxnResponse.class, room);
-            case READ_LINEARIZABLE -> read(() -> store.readOnlyTxn(request, caller, room));
-            case READ_SERIALIZABLE -> readSerializable(() -> store.readOnlyTxn(request, caller, room));
+            case READ_LINEARIZABLE -> read(() -> store.keys().readOnlyTxn(request, caller, room));
+            case READ_SERIALIZABLE -> readSerializable(() -> store.keys().readOnlyTxn(request, caller, room));
         };
     }
 

@@ -117,7 +117,7 @@ public final class LeaseRequests {
         }
         return replicated
                 .readNow(() -> {
-                    store.requireWriteOfLease(id, caller);
+                    store.leases().requireWrite(id, caller);
                     return id;
                 })
                 .thenCompose(permitted -> onceKnown(() -> renewals.renew(id, caller)));
@@ -131,12 +131,12 @@ public final class LeaseRequests {
                     .setHeader(store.header())
                     .setID(request.getID());
             new Access(store.auth(), caller).requireUser();
-            var lease = store.lease(request.getID());
+            var lease = store.leases().find(request.getID());
             if (lease == null) {
                 return response.setTTL(NOTHING_LEFT).build();
             }
             if (request.getKeys()) {
-                response.addAllKeys(store.keysOf(lease.id(), caller, room));
+                response.addAllKeys(store.leases().keysOf(lease.id(), caller, room));
             }
             return response.setTTL(lessor.secondsLeft(lease))
                     .setGrantedTTL(lease.ttlSeconds())
@@ -148,7 +148,7 @@ public final class LeaseRequests {
     public CompletableFuture<LeaseLeasesResponse> all(Caller caller, ResponseLimit room) {
         return replicated.read(() -> {
             var response = LeaseLeasesResponse.newBuilder().setHeader(store.header());
-            for (StoredLease lease : store.leases(caller, room)) {
+            for (StoredLease lease : store.leases().all(caller, room)) {
                 response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
             }
             return response.build();

@@ -33,7 +33,7 @@ public record StoredReplica(
     /** Equal for stores with the same keys and history, leases and users. Reads the entire store. */
     List<?> fingerprint() {
         try {
-            return List.of(store.hash(0), store.leases(), store.auth().changedAt());
+            return List.of(store.hash(0), store.leases().all(), store.auth().changedAt());
         } catch (KvException impossible) {
             throw new IllegalStateException("the current revision can always be read", impossible);
         }

@@ -200,7 +200,7 @@ public final class ReplicaServices {
                         request -> replica.requests().propose(request, Message.class),
                         settings.electionTimeout()));
         lessor.register(resources.registry());
-        replica.store().listenToLeases(lessor);
+        replica.store().leases().listen(lessor);
         return new LeaseRequests(
                 replica.requests(), replica.store(), version, lessor, resources.random(), settings.electionTimeout());
     }

@@ -45,7 +45,7 @@ public final class SimulatedLocks {
                 member.node()::status,
                 request -> replicated.propose(request, Message.class),
                 ELECTION_TIMEOUT);
-        member.store().listenToLeases(lessor);
+        member.store().leases().listen(lessor);
         leases = new LeaseRequests(
                 replicated,
                 member.store(),

@@ -88,22 +88,26 @@ class AnswersTest {
     @Test
     void rangeOfAReadThatOutgrowsItsRoomIsRefusedAndOneWithALimitIsAnswered() throws KvException {
         var store = new Member(ROOM).store;
-        assertThat(store.range(everything().build(), Caller.MEMBER, new Room(ROOM))
+        assertThat(store.keys()
+                        .range(everything().build(), Caller.MEMBER, new Room(ROOM))
                         .getKvsCount())
                 .isEqualTo(PAIRS);
         for (var tooLarge :
                 List.of(everything(), everything().setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.DESCEND))) {
-            assertThatThrownBy(() -> store.range(tooLarge.build(), Caller.MEMBER, new Room(ROOM / 4)))
+            assertThatThrownBy(() -> store.keys().range(tooLarge.build(), Caller.MEMBER, new Room(ROOM / 4)))
                     .isInstanceOf(KvException.class)
                     .hasMessageContaining("with a limit");
-            assertThat(store.range(tooLarge.setLimit(10).build(), Caller.MEMBER, new Room(ROOM / 4))
+            assertThat(store.keys()
+                            .range(tooLarge.setLimit(10).build(), Caller.MEMBER, new Room(ROOM / 4))
                             .getKvsCount())
                     .isEqualTo(10);
         }
-        assertThat(store.range(everything().setKeysOnly(true).build(), Caller.MEMBER, new Room(ROOM / 4))
+        assertThat(store.keys()
+                        .range(everything().setKeysOnly(true).build(), Caller.MEMBER, new Room(ROOM / 4))
                         .getKvsCount())
                 .isEqualTo(PAIRS);
-        assertThatThrownBy(() -> store.readOnlyTxn(txn(op(everything())).build(), Caller.MEMBER, new Room(ROOM / 4)))
+        assertThatThrownBy(() ->
+                        store.keys().readOnlyTxn(txn(op(everything())).build(), Caller.MEMBER, new Room(ROOM / 4)))
                 .hasMessageContaining("with a limit");
     }
 

@@ -80,7 +80,8 @@ class RangePartTest {
     @Test
     void writesBetweenTwoPartsAreNotSeen() throws KvException {
         var before = store.range(everything()).getKvsList();
-        var first = store.store.rangePart(everything().build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED);
+        var first =
+                store.store.keys().rangePart(everything().build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED);
         store.put("key-49", "later");
         store.put("key-50", "later");
         store.delete(Requests.delete("key-20", "key-40"));
@@ -92,7 +93,8 @@ class RangePartTest {
 
     @Test
     void partOfACompactedRevisionIsRefused() throws KvException {
-        var first = store.store.rangePart(everything().build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED);
+        var first =
+                store.store.keys().rangePart(everything().build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED);
         store.put("key-00", "later");
         store.compact(store.revision());
 
@@ -122,7 +124,8 @@ class RangePartTest {
 
     @Test
     void partThatDoesNotFitIntoMemoryIsRefused() {
-        assertThatThrownBy(() -> store.store.rangePart(everything().build(), Caller.MEMBER, PART_BYTES, bytes -> false))
+        assertThatThrownBy(() ->
+                        store.store.keys().rangePart(everything().build(), Caller.MEMBER, PART_BYTES, bytes -> false))
                 .isInstanceOfSatisfying(
                         KvException.class,
                         refused -> assertThat(refused.error()).isEqualTo(KvError.ANSWER_TOO_LARGE));
@@ -131,14 +134,15 @@ class RangePartTest {
     private List<RangePart> parts(RangeRequest request) throws KvException {
         var parts = new ArrayList<RangePart>();
         for (var rest = request; rest != null; rest = parts.getLast().rest()) {
-            parts.add(store.store.rangePart(rest, Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED));
+            parts.add(store.store.keys().rangePart(rest, Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED));
         }
         return parts;
     }
 
     private void assertRefused(RangeRequest.Builder request, KvError error) {
-        assertThatThrownBy(() ->
-                        store.store.rangePart(request.build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED))
+        assertThatThrownBy(() -> store.store
+                        .keys()
+                        .rangePart(request.build(), Caller.MEMBER, PART_BYTES, ResponseLimit.UNLIMITED))
                 .isInstanceOfSatisfying(
                         KvException.class,
                         refused -> assertThat(refused.error()).isEqualTo(error));

@@ -36,19 +36,19 @@ class StoredLeasesTest {
             batch.judge(judgement(1, 0));
             batch.commit(4);
         }
-        assertThat(store.lease(LEASE)).isEqualTo(new StoredLease(LEASE, TTL, 2, 0));
+        assertThat(store.leases().find(LEASE)).isEqualTo(new StoredLease(LEASE, TTL, 2, 0));
 
         try (var batch = store.newBatch()) {
             batch.judge(judgement(2, 3));
             batch.commit(5);
         }
-        assertThat(store.lease(LEASE)).isEqualTo(new StoredLease(LEASE, TTL, 2, 3));
+        assertThat(store.leases().find(LEASE)).isEqualTo(new StoredLease(LEASE, TTL, 2, 3));
 
         try (var batch = store.newBatch()) {
             batch.judge(judgement(2, 0));
             batch.commit(6);
         }
-        assertThat(store.lease(LEASE)).isNull();
+        assertThat(store.leases().find(LEASE)).isNull();
     }
 
     private static JudgeLeases judgement(long renewedAt, long secondsLeft) {
@@ -74,7 +74,7 @@ class StoredLeasesTest {
             grant(batch, -1);
             batch.commit(2);
         }
-        assertThat(store.leases()).hasSize(ApplyBatch.MAX_LEASES);
+        assertThat(store.leases().all()).hasSize(ApplyBatch.MAX_LEASES);
     }
 
     /** The lease has more keys than are deleted in one step. */
@@ -110,10 +110,10 @@ class StoredLeasesTest {
         }
         var known = new Known();
         isListening = true;
-        store.listenToLeases(known);
+        store.leases().listen(known);
         applier.join();
 
-        assertThat(store.leases()).isEmpty();
+        assertThat(store.leases().all()).isEmpty();
         assertThat(known.ids).isEmpty();
     }
 

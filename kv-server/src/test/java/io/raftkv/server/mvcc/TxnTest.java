@@ -184,7 +184,7 @@ class TxnTest {
                         compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(1))
                 .addSuccess(op(get("a")))
                 .build();
-        var answer = store.store.readOnlyTxn(request, Caller.MEMBER, ResponseLimit.UNLIMITED);
+        var answer = store.store.keys().readOnlyTxn(request, Caller.MEMBER, ResponseLimit.UNLIMITED);
         assertThat(answer.getSucceeded()).isTrue();
         assertThat(answer.getHeader().getRevision()).isEqualTo(2);
         assertThat(answer.getResponses(0).getResponseRange().getKvs(0)).isEqualTo(pair("a", "1", 2, 2, 1));

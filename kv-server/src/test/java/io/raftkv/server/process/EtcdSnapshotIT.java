@@ -67,8 +67,9 @@ class EtcdSnapshotIT {
                 var back = new MvccStore(rocks);
                 assertThat(back.hash(0).hash()).isEqualTo(hash);
                 assertThat(back.state().revision()).isEqualTo(store.state().revision() + 1);
-                assertThat(back.keysOf(5, Caller.MEMBER, ResponseLimit.UNLIMITED))
-                        .hasSize(store.keysOf(5, Caller.MEMBER, ResponseLimit.UNLIMITED)
+                assertThat(back.leases().keysOf(5, Caller.MEMBER, ResponseLimit.UNLIMITED))
+                        .hasSize(store.leases()
+                                        .keysOf(5, Caller.MEMBER, ResponseLimit.UNLIMITED)
                                         .size()
                                 + 1);
             }

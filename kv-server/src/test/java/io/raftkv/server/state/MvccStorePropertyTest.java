@@ -127,11 +127,11 @@ class MvccStorePropertyTest {
             assertThat(onDisk.state())
                     .isEqualTo(new StoreState(model.revision(), model.compacted(), log.size(), model.format()));
             for (MvccStore store : List.of(inMemory, onDisk)) {
-                assertThat(store.leases())
+                assertThat(store.leases().all())
                         .extracting(StoredLease::id, StoredLease::renewedAt)
                         .isEqualTo(model.leases());
-                for (StoredLease lease : store.leases()) {
-                    assertThat(answer(() -> store.keysOf(lease.id(), Caller.MEMBER, ResponseLimit.UNLIMITED)))
+                for (StoredLease lease : store.leases().all()) {
+                    assertThat(answer(() -> store.leases().keysOf(lease.id(), Caller.MEMBER, ResponseLimit.UNLIMITED)))
                             .isEqualTo(model.keysOf(lease.id()));
                 }
             }

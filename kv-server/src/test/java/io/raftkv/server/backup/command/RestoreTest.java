@@ -72,9 +72,9 @@ class RestoreTest {
         for (long revision = compacted; revision <= store.state().revision(); revision++) {
             contents.add(store.hash(revision));
         }
-        for (var lease : store.leases()) {
+        for (var lease : store.leases().all()) {
             contents.add(lease.id() + " " + lease.ttlSeconds());
-            contents.addAll(store.keysOf(lease.id(), Caller.MEMBER, ResponseLimit.UNLIMITED));
+            contents.addAll(store.leases().keysOf(lease.id(), Caller.MEMBER, ResponseLimit.UNLIMITED));
         }
         return contents;
     }
