@@ -298,6 +298,8 @@ final class Mutants {
                 Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList(),
                 "process",
                 ProcessMistakes.ALL,
+                "route",
+                RouteMistakes.ALL,
                 "service",
                 ServiceMistakes.ALL,
                 "store",

@@ -17,13 +17,15 @@ final class MutatedBuild {
     private static final List<String> OWN = List.of(
             "io.raftkv.raft.",
             "io.raftkv.server.",
+            "io.raftkv.client.",
             "io.raftkv.jepsen.sim.",
             "io.raftkv.jepsen.run.",
+            "io.raftkv.jepsen.report.",
             "io.raftkv.jepsen.workload.",
             "io.raftkv.jepsen.nemesis.",
             RunInside.class.getName());
 
-    private static final String PROTOCOL = "io.raftkv.server.proto.";
+    private static final List<String> PROTOCOLS = List.of("io.raftkv.server.proto.", "io.raftkv.client.proto.");
 
     private final BiFunction<Trial, Long, List<String>> run;
 
@@ -43,7 +45,7 @@ final class MutatedBuild {
     }
 
     private static boolean isOwn(String name) {
-        return !name.startsWith(PROTOCOL) && OWN.stream().anyMatch(name::startsWith);
+        return PROTOCOLS.stream().noneMatch(name::startsWith) && OWN.stream().anyMatch(name::startsWith);
     }
 
     /** What is found broken in one test of this build, see {@link RunInside}. */

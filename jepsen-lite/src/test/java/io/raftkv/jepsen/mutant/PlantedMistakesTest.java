@@ -37,10 +37,12 @@ class PlantedMistakesTest {
 
     static final List<Mutant> OF_KEYSPACES = Trial.AT_NIGHT ? KeyspaceMistakes.ALL : KeyspaceMistakes.ALL.subList(0, 1);
 
+    static final List<Mutant> OF_ROUTES = RouteMistakes.ALL;
+
     static final List<Mutant> NOT_FOUND = Mutants.NOT_FOUND;
 
     @ParameterizedTest
-    @FieldSource({"FOUND", "OF_KEYSPACES"})
+    @FieldSource({"FOUND", "OF_KEYSPACES", "OF_ROUTES"})
     void plantedMistakeIsFound(Mutant mutant) {
         Found found = find(mutant, mutant.build());
         System.out.printf("%s: %s with seed %d%n", mutant, String.join(", ", found.checks()), found.seed());

@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -182,6 +183,8 @@ class QuestionsTest {
                         return store.rpc().map(rpc -> rpc.through(new Recording()));
                     } else if (method.getName().equals("openSession")) {
                         record(OpenSessionRequest.getDefaultInstance());
+                    } else if (method.getName().equals("newClient")) {
+                        return Optional.empty(); // the library's requests would not be seen
                     } else if (arguments[0] instanceof Watching watching) {
                         watching.atStart().forEach(this::record);
                         watching.atHalfTime().forEach(this::record);

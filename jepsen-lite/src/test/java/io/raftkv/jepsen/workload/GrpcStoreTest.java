@@ -1,4 +1,4 @@
-package io.raftkv.jepsen.process;
+package io.raftkv.jepsen.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,8 +11,8 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
-import io.raftkv.jepsen.workload.GrpcStore;
-import io.raftkv.jepsen.workload.NotDoneException;
+import io.raftkv.jepsen.process.Program;
+import io.raftkv.raft.node.RaftNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -67,7 +67,7 @@ class GrpcStoreTest {
         return GrpcStore.over(
                         channel, Duration.ofNanos(TimeUnit.SECONDS.toNanos(30)), program instanceof Program.RaftKv)
                 .put(PutRequest.getDefaultInstance())
-                .handle((answer, failure) -> failure)
+                .handle((answer, failure) -> RaftNode.causeOf(failure))
                 .join();
     }
 }
