@@ -2,6 +2,7 @@ package io.raftkv.client;
 
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
+import io.raftkv.common.Internal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +13,7 @@ import java.util.random.RandomGenerator;
  * The clock, timers, random numbers and connections of a client's requests, sessions and watches. A simulation replaces
  * them. The renewal of leases, the methods that block, and the check of a keyspace's name always use those of the system.
  */
+@Internal
 public interface ClientEnvironment {
 
     /** Real time, and TCP. */

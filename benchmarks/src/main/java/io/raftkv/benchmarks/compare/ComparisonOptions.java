@@ -11,7 +11,7 @@ public final class ComparisonOptions {
     @Option(names = "--quick", description = "fewer and shorter rounds, about three minutes")
     private boolean quick;
 
-    @Option(names = "--rounds", paramLabel = "N", converter = AtLeastOnce.class, description = "number of rounds")
+    @Option(names = "--rounds", paramLabel = "N", converter = OneOrMore.class, description = "number of rounds")
     private @Nullable Integer rounds;
 
     @Option(

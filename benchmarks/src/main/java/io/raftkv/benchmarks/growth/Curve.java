@@ -1,7 +1,7 @@
 package io.raftkv.benchmarks.growth;
 
+import io.raftkv.benchmarks.compare.ComparisonReport;
 import io.raftkv.benchmarks.compare.Plot;
-import io.raftkv.benchmarks.compare.Report;
 import io.raftkv.benchmarks.compare.Samples;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -92,7 +92,7 @@ final class Curve {
         row(text, titles.stream().map(title -> "---").toList());
         for (long at : places()) {
             List<String> cells = new ArrayList<>(List.of(axis.label().apply(at)));
-            measures.forEach(measure -> cells.add(Report.number(median(at, measure))));
+            measures.forEach(measure -> cells.add(ComparisonReport.number(median(at, measure))));
             row(text, cells);
         }
         if (errors > 0) {

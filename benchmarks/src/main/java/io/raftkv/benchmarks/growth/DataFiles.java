@@ -1,6 +1,6 @@
 package io.raftkv.benchmarks.growth;
 
-import io.raftkv.benchmarks.compare.kv.Servers;
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ record DataFiles(long logBytes, long storeBytes) {
     private static final double MIB = 1 << 20;
 
     /** The current sizes. The server may be running. */
-    static DataFiles of(Servers servers, int i) throws IOException {
+    static DataFiles of(ComparedServers servers, int i) throws IOException {
         var data = servers.dataDirectory(i);
         return new DataFiles(bytesBelow(data.resolve("raft").resolve("log")), bytesBelow(data.resolve("store")));
     }

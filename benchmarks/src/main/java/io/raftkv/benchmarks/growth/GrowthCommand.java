@@ -1,8 +1,8 @@
 package io.raftkv.benchmarks.growth;
 
 import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
-import io.raftkv.benchmarks.compare.kv.Servers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,7 +58,7 @@ public final class GrowthCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Servers.prepare(ServerKind.RAFTKV);
+        ComparedServers.prepare(ServerKind.RAFTKV);
         var plan = quick ? GrowthPlan.quick() : GrowthPlan.full();
         var directory = out == null ? Surroundings.target().resolve("growth") : out.toAbsolutePath();
         String surroundings = Surroundings.describe() + ".";

@@ -1,8 +1,8 @@
 package io.raftkv.benchmarks.growth;
 
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
-import io.raftkv.benchmarks.compare.kv.Servers;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import java.io.IOException;
 import java.util.List;
 
@@ -18,7 +18,7 @@ final class KeysGrowth {
     private KeysGrowth() {}
 
     static Curve measure(GrowthPlan plan) throws IOException, InterruptedException {
-        var workloads = List.of(Workload.PUT, Workload.LINEARIZABLE_GET);
+        var workloads = List.of(LoadWorkload.PUT, LoadWorkload.LINEARIZABLE_GET);
         var curve = new Curve(
                 Part.KEYS,
                 "Keys: the same three servers for all rows, warmed up for "
@@ -31,7 +31,7 @@ final class KeysGrowth {
                 new Curve.Drawn(
                         "Operations per second by number of keys",
                         workloads.stream().map(Load::perSecond).toList()));
-        try (var servers = Servers.start(ServerKind.RAFTKV)) {
+        try (var servers = ComparedServers.start(ServerKind.RAFTKV)) {
             warmUp(plan, servers, curve);
             for (int keys : plan.keys()) {
                 try (var clients = servers.load(keys)) {
@@ -48,7 +48,7 @@ final class KeysGrowth {
         return curve;
     }
 
-    private static void warmUp(GrowthPlan plan, Servers servers, Curve curve) throws InterruptedException {
+    private static void warmUp(GrowthPlan plan, ComparedServers servers, Curve curve) throws InterruptedException {
         try (var clients = servers.load(plan.keys().getFirst())) {
             var load = new Load(servers, clients, plan);
             load.fill(curve);

@@ -2,9 +2,9 @@ package io.raftkv.benchmarks.growth;
 
 import io.raftkv.benchmarks.compare.Measurement;
 import io.raftkv.benchmarks.compare.ProcessUse;
-import io.raftkv.benchmarks.compare.kv.Servers;
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.load.ClosedLoop;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -15,7 +15,7 @@ import java.util.Locale;
  * @param clients the clients
  * @param plan the durations
  */
-record Load(Servers servers, ClosedLoop clients, GrowthPlan plan) {
+record Load(ComparedServers servers, ClosedLoop clients, GrowthPlan plan) {
 
     /** The number of clients for filling the store and for warming up. */
     private static final int WARM_UP_CLIENTS = 256;
@@ -25,7 +25,7 @@ record Load(Servers servers, ClosedLoop clients, GrowthPlan plan) {
     private static final double NANOS_PER_MICRO = 1e3;
 
     /** The name of the column with operations per second. */
-    static String perSecond(Workload workload) {
+    static String perSecond(LoadWorkload workload) {
         return workload.title() + "/s";
     }
 
@@ -36,11 +36,11 @@ record Load(Servers servers, ClosedLoop clients, GrowthPlan plan) {
 
     /** Runs puts and gets that are not measured. */
     void warmUp(Duration duration) throws InterruptedException {
-        clients.run(Workload.MIXED, WARM_UP_CLIENTS, Duration.ZERO, duration);
+        clients.run(LoadWorkload.MIXED, WARM_UP_CLIENTS, Duration.ZERO, duration);
     }
 
     /** Measures the throughput and latency of a workload, and the servers' processor time. */
-    Measurement measure(Workload workload, int count, Curve curve, int round, long at) throws InterruptedException {
+    Measurement measure(LoadWorkload workload, int count, Curve curve, int round, long at) throws InterruptedException {
         clients.run(workload, count, Duration.ZERO, plan.settle());
         ProcessUse before = servers.use();
         var measured = clients.run(workload, count, Duration.ZERO, plan.duration());

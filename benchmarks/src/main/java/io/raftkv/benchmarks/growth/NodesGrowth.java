@@ -1,8 +1,8 @@
 package io.raftkv.benchmarks.growth;
 
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
-import io.raftkv.benchmarks.compare.kv.Servers;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import java.io.IOException;
 import java.util.List;
 
@@ -15,7 +15,7 @@ final class NodesGrowth {
     private NodesGrowth() {}
 
     static Curve measure(GrowthPlan plan) throws IOException, InterruptedException {
-        var workloads = List.of(Workload.PUT, Workload.LINEARIZABLE_GET);
+        var workloads = List.of(LoadWorkload.PUT, LoadWorkload.LINEARIZABLE_GET);
         var curve = new Curve(
                 Part.NODES,
                 "Servers: " + CLIENTS + " clients, " + KEYS + " keys, values of 256 B, medians of rounds: "
@@ -26,7 +26,7 @@ final class NodesGrowth {
                         workloads.stream().map(Load::perSecond).toList()));
         for (int round = 1; round <= plan.rounds(); round++) {
             for (int nodes : plan.nodes()) {
-                try (var servers = Servers.start(ServerKind.RAFTKV, nodes, List.of());
+                try (var servers = ComparedServers.start(ServerKind.RAFTKV, nodes, List.of());
                         var clients = servers.load(KEYS)) {
                     var load = new Load(servers, clients, plan);
                     load.fill(curve);

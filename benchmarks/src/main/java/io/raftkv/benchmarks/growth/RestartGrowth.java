@@ -1,7 +1,7 @@
 package io.raftkv.benchmarks.growth;
 
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
-import io.raftkv.benchmarks.compare.kv.Servers;
 import io.raftkv.benchmarks.load.ClosedLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,7 +58,7 @@ final class RestartGrowth {
 
     private static void measure(GrowthPlan plan, LogKeeping keeping, Curve curve)
             throws IOException, InterruptedException {
-        try (var servers = Servers.start(ServerKind.RAFTKV, 1, keeping.flags())) {
+        try (var servers = ComparedServers.start(ServerKind.RAFTKV, 1, keeping.flags())) {
             int putMib = 0;
             for (int mib : plan.writtenMib()) {
                 System.err.println("growth: restart, " + keeping.title() + ": putting up to " + mib + " MiB");
@@ -72,13 +72,13 @@ final class RestartGrowth {
         }
     }
 
-    private static void put(Servers servers, int mib, Curve curve) throws InterruptedException {
+    private static void put(ComparedServers servers, int mib, Curve curve) throws InterruptedException {
         try (var clients = servers.load(mib * VALUES_PER_MIB, VALUE_BYTES)) {
             curve.addErrors(clients.fill(CLIENTS).errors());
         }
     }
 
-    private static void restart(Servers servers, LogKeeping keeping, Curve curve, int round, int mib)
+    private static void restart(ComparedServers servers, LogKeeping keeping, Curve curve, int round, int mib)
             throws IOException, InterruptedException {
         double seconds = killAndStart(servers, NO_WAITING);
         var files = DataFiles.of(servers, 0);
@@ -96,7 +96,7 @@ final class RestartGrowth {
     }
 
     /** The seconds until the server responds again. */
-    private static double killAndStart(Servers servers, List<String> flagsNow)
+    private static double killAndStart(ComparedServers servers, List<String> flagsNow)
             throws IOException, InterruptedException {
         servers.kill(0);
         long begin = System.nanoTime();

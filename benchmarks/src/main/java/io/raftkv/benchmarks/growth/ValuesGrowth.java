@@ -1,8 +1,8 @@
 package io.raftkv.benchmarks.growth;
 
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
-import io.raftkv.benchmarks.compare.kv.Servers;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import java.io.IOException;
 import java.util.List;
 
@@ -26,16 +26,16 @@ final class ValuesGrowth {
                 new Curve.Axis("per value", ValuesGrowth::size),
                 new Curve.Drawn(
                         "Puts and MB per second by size of a value",
-                        List.of(Load.perSecond(Workload.PUT), MB_PER_SECOND)));
+                        List.of(Load.perSecond(LoadWorkload.PUT), MB_PER_SECOND)));
         for (int round = 1; round <= plan.rounds(); round++) {
-            try (var servers = Servers.start(ServerKind.RAFTKV)) {
+            try (var servers = ComparedServers.start(ServerKind.RAFTKV)) {
                 try (var clients = servers.load(KEYS)) {
                     new Load(servers, clients, plan).warmUp(plan.warmUp());
                 }
                 for (int valueBytes : plan.valueBytes()) {
                     try (var clients = servers.load(KEYS, valueBytes)) {
                         var measured = new Load(servers, clients, plan)
-                                .measure(Workload.PUT, CLIENTS, curve, round, valueBytes);
+                                .measure(LoadWorkload.PUT, CLIENTS, curve, round, valueBytes);
                         double perSecond = measured.operations() * NANOS_PER_SECOND / measured.nanos();
                         curve.add(round, valueBytes, MB_PER_SECOND, perSecond * valueBytes / BYTES_PER_MB);
                     }

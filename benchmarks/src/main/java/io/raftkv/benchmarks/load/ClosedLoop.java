@@ -106,7 +106,7 @@ public final class ClosedLoop implements AutoCloseable {
      * Runs {@code clients} on random keys for {@code duration}, after a {@code warmUp} that does not count. Returns
      * when all clients have received their last responses.
      */
-    public Measurement run(Workload workload, int clients, Duration warmUp, Duration duration)
+    public Measurement run(LoadWorkload workload, int clients, Duration warmUp, Duration duration)
             throws InterruptedException {
         long begin = System.nanoTime() + warmUp.toNanos();
         long end = begin + duration.toNanos();
@@ -123,7 +123,7 @@ public final class ClosedLoop implements AutoCloseable {
 
     /** Puts every key once, with this many clients. */
     public Measurement fill(int clients) throws InterruptedException {
-        var run = new Run(Workload.PUT, System.nanoTime());
+        var run = new Run(LoadWorkload.PUT, System.nanoTime());
         var next = new AtomicInteger();
         List<Client> working = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
@@ -144,12 +144,12 @@ public final class ClosedLoop implements AutoCloseable {
 
     /** The state of a measurement. */
     private static final class Run {
-        private final Workload workload;
+        private final LoadWorkload workload;
         private final long begin;
         private final ConcurrentHistogram latencies = new ConcurrentHistogram(MAX_LATENCY_NANOS, 3);
         private final AtomicLong errors = new AtomicLong();
 
-        Run(Workload workload, long begin) {
+        Run(LoadWorkload workload, long begin) {
             this.workload = workload;
             this.begin = begin;
         }
@@ -171,7 +171,7 @@ public final class ClosedLoop implements AutoCloseable {
         int next();
     }
 
-    private final class Client implements Workload.Outcome {
+    private final class Client implements LoadWorkload.Outcome {
 
         /** Returned by {@link Keys} when a client must stop. */
         private static final int NO_MORE = -1;

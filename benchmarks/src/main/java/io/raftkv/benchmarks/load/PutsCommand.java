@@ -51,8 +51,8 @@ public final class PutsCommand implements Callable<Integer> {
         long errors = 0;
         try (var loop = new ClosedLoop(endpoints, connections, keys, valueBytes)) {
             for (int count : clients) {
-                var result =
-                        loop.run(Workload.PUT, count, Duration.ofSeconds(warmupSeconds), Duration.ofSeconds(seconds));
+                var result = loop.run(
+                        LoadWorkload.PUT, count, Duration.ofSeconds(warmupSeconds), Duration.ofSeconds(seconds));
                 System.out.println(String.format(
                         Locale.ROOT,
                         "| %d | %.0f | %.2f | %.2f | %.2f | %d |",

@@ -37,29 +37,29 @@ class SamplesTest {
         var samples = samples("ours", 3_000);
         samples("peer", 1_000).all().forEach(samples::add);
 
-        assertThat(target(Metric.THROUGHPUT, 3).verdict("ours", samples)).isEqualTo(Target.Verdict.REACHED);
-        assertThat(target(Metric.THROUGHPUT, 3.1).verdict("ours", samples)).isEqualTo(Target.Verdict.MISSED);
-        assertThat(target(Metric.P50, 1).verdict("ours", samples)).isEqualTo(Target.Verdict.REACHED);
-        assertThat(target(Metric.P50, 0.5).verdict("ours", samples)).isEqualTo(Target.Verdict.MISSED);
+        assertThat(target(Metric.THROUGHPUT, 3).verdict("ours", samples)).isEqualTo(ComparisonTarget.Verdict.REACHED);
+        assertThat(target(Metric.THROUGHPUT, 3.1).verdict("ours", samples)).isEqualTo(ComparisonTarget.Verdict.MISSED);
+        assertThat(target(Metric.P50, 1).verdict("ours", samples)).isEqualTo(ComparisonTarget.Verdict.REACHED);
+        assertThat(target(Metric.P50, 0.5).verdict("ours", samples)).isEqualTo(ComparisonTarget.Verdict.MISSED);
     }
 
     @Test
     void targetAgainstAPeerThatTookNoPartIsNotMeasured() {
         assertThat(target(Metric.THROUGHPUT, 3).verdict("ours", samples("ours", 3_000)))
-                .isEqualTo(Target.Verdict.NOT_MEASURED);
+                .isEqualTo(ComparisonTarget.Verdict.NOT_MEASURED);
     }
 
     @Test
     void reportHasARowForEachContenderWithRatiosAtThePeers() {
         var samples = samples("ours", 3_000);
         samples("peer", 1_000).all().forEach(samples::add);
-        var report = new Report("kv", "heading", "ours", "clients", List.of(target(Metric.THROUGHPUT, 2.5)));
+        var report = new ComparisonReport("kv", "heading", "ours", "clients", List.of(target(Metric.THROUGHPUT, 2.5)));
 
         assertThat(report.markdown(samples))
                 .contains("| puts | 64 | ours | 3000 |")
                 .contains("| puts | 64 | peer | 1000 |")
                 .contains("| wish | 64 | ≥ 2.5 × peer | 3.00 | reached |");
-        assertThat(Report.csv(samples).lines()).hasSize(3);
+        assertThat(ComparisonReport.csv(samples).lines()).hasSize(3);
     }
 
     @Test
@@ -84,8 +84,8 @@ class SamplesTest {
         assertThat(Measurement.parse(measurement.toLine())).isEqualTo(measurement);
     }
 
-    private static Target target(Metric metric, double bound) {
-        return new Target("wish", PUTS, metric, "peer", bound);
+    private static ComparisonTarget target(Metric metric, double bound) {
+        return new ComparisonTarget("wish", PUTS, metric, "peer", bound);
     }
 
     private static Samples samples(String contender, long... perSecond) {

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that servers answer. It follows each operation inside its server, also after the client has given up. An operation
- * must not wait for long while the server is {@linkplain Calm calm}, and must end at some time, if only with an error.
+ * must not wait for long while the server is {@linkplain StablePeriod stable}, and must end at some time, if only with an error.
  *
- * <p>Only the oldest operation of a server is judged, because later ones may wait for it. A write from before the calm is
+ * <p>Only the oldest operation of a server is judged, because later ones may wait for it. A write from before the stable period is
  * excused if its outcome turns out to be unknown: its message may have been lost, and cannot be sent again, or its
  * entry may have arrived within a snapshot.
  */
@@ -38,8 +38,8 @@ final class AnswerWatch {
         private final long invoked;
         private final long arrived;
 
-        /** When the calm began in which it has waited too long; negative if there was none. */
-        private long calmSince = -1;
+        /** When the stable period began in which it has waited too long; negative if there was none. */
+        private long stableSince = -1;
 
         Asked(int process, long invoked, long arrived) {
             this.process = process;
@@ -58,25 +58,25 @@ final class AnswerWatch {
 
     private final Simulation simulation;
     private final SimulatedCluster<?> cluster;
-    private final Calm calm;
+    private final StablePeriod stable;
     private final Map<RaftNode<?>, Waiting> servers = new LinkedHashMap<>();
     private @Nullable Neglect first;
 
     AnswerWatch(Simulation simulation, SimulatedCluster<?> cluster) {
         this.simulation = simulation;
         this.cluster = cluster;
-        this.calm = new Calm(simulation, cluster);
+        this.stable = new StablePeriod(simulation, cluster);
     }
 
     /** Begins to measure how long operations wait. Without this, only their exceptions are noticed. */
     void start() {
-        calm.start();
-        simulation.schedule(Calm.INTERVAL.toNanos(), this::look);
+        stable.start();
+        simulation.schedule(StablePeriod.INTERVAL.toNanos(), this::look);
     }
 
     /** A fault begins or ends. */
     void disturb() {
-        calm.disturb();
+        stable.disturb();
     }
 
     /**
@@ -106,11 +106,11 @@ final class AnswerWatch {
                 throw thrown; // ends the run like any other exception of a server
             });
         }
-        boolean mayBeLost = asked.arrived <= asked.calmSince
+        boolean mayBeLost = asked.arrived <= asked.stableSince
                 && Thrown.causes(failure)
                         .anyMatch(cause -> cause instanceof RaftException.OutcomeUnknown
                                 || cause instanceof UnknownOutcomeException);
-        if (asked.calmSince >= 0 && !mayBeLost && first == null) {
+        if (asked.stableSince >= 0 && !mayBeLost && first == null) {
             first = new Neglect(
                     asked,
                     "late",
@@ -119,21 +119,21 @@ final class AnswerWatch {
                                     server.raft().self(),
                                     failure == null ? "answered" : "gave up (" + failure.getMessage() + ")",
                                     simulation.now() / 1e9,
-                                    asked.calmSince / 1e9));
+                                    asked.stableSince / 1e9));
         }
     }
 
     private void look() {
-        calm.look();
+        stable.look();
         servers.keySet().removeIf(server -> !runs(server));
         servers.forEach((server, waiting) -> {
-            long waited = simulation.now() - Math.max(calm.since(server), waiting.oldestSince);
+            long waited = simulation.now() - Math.max(stable.since(server), waiting.oldestSince);
             Duration patience = PATIENCE.plus(server.raft().config().electionTimeout());
             if (!waiting.operations.isEmpty() && waited > patience.toNanos()) {
-                waiting.operations.getFirst().calmSince = calm.since(server);
+                waiting.operations.getFirst().stableSince = stable.since(server);
             }
         });
-        simulation.schedule(Calm.INTERVAL.toNanos(), this::look);
+        simulation.schedule(StablePeriod.INTERVAL.toNanos(), this::look);
     }
 
     private boolean runs(RaftNode<?> server) {

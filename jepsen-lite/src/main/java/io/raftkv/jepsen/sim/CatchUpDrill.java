@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.sim;
 
-import static io.raftkv.jepsen.sim.DrillGround.KEY;
-import static io.raftkv.jepsen.sim.DrillGround.rpcOf;
+import static io.raftkv.jepsen.sim.DrillCluster.KEY;
+import static io.raftkv.jepsen.sim.DrillCluster.rpcOf;
 
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.CompactionResponse;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * A candidate and an observer wait at a follower that misses the end of the leader's lease. The others compact their
  * stores and logs, so the follower catches up by a snapshot and never sees that event. Neither may wait for ever.
  */
-record CatchUpDrill(DrillGround ground) {
+record CatchUpDrill(DrillCluster drilled) {
 
     /** Much longer than the drill. */
     private static final long TTL_SECONDS = 600;
@@ -30,39 +30,39 @@ record CatchUpDrill(DrillGround ground) {
     /** Returns the first wrong answer. */
     Optional<String> run() {
         return newLease()
-                .flatMap(holder -> ground.answerTo(ground.leader(), store -> campaign(rpcOf(store), holder))
+                .flatMap(holder -> drilled.answerTo(drilled.leader(), store -> campaign(rpcOf(store), holder))
                         .flatMap(won -> newLease())
-                        .flatMap(next -> missEnd(ground.followers().getFirst(), holder, next)));
+                        .flatMap(next -> missEnd(drilled.followers().getFirst(), holder, next)));
     }
 
     private Optional<String> missEnd(long follower, long holder, long next) {
-        if (!ground.cluster().isRunning(follower)) {
+        if (!drilled.cluster().isRunning(follower)) {
             return Optional.empty();
         }
         // If the follower restarts, this store answers nothing any more.
-        Store store = ground.servers().store(follower);
+        Store store = drilled.servers().store(follower);
         var election = LeaderRequest.newBuilder().setName(Etcd.bytes(KEY));
         var turn = campaign(rpcOf(store), next);
         var news = rpcOf(store)
                 .open(ElectionGrpc.getObserveMethod(), election.build())
                 .until(report -> report.getKv().getLease() == next);
-        ground.simulation().runFor(Calm.INTERVAL);
-        ground.isolate(follower);
-        if (ground.answerTo(ground.leader(), leader -> revokeAndCompact(leader, holder))
+        drilled.simulation().runFor(StablePeriod.INTERVAL);
+        drilled.isolate(follower);
+        if (drilled.answerTo(drilled.leader(), leader -> revokeAndCompact(leader, holder))
                 .isEmpty()) {
             return Optional.empty();
         }
-        ground.compactLog(ground.leader());
-        ground.heal();
-        if (ground.await(store.range(Etcd.get(KEY))).isEmpty()) {
+        drilled.compactLog(drilled.leader());
+        drilled.heal();
+        if (drilled.await(store.range(Etcd.get(KEY))).isEmpty()) {
             return Optional.empty();
         }
-        boolean hasWon = ground.await(turn).isPresent();
+        boolean hasWon = drilled.await(turn).isPresent();
         if (hasWon) {
-            var unused = ground.await(news);
+            var unused = drilled.await(news);
         }
         if ((turn.isDone() && (news.isDone() || !hasWon))
-                || ground.await(store.range(Etcd.get(KEY))).isEmpty()) {
+                || drilled.await(store.range(Etcd.get(KEY))).isEmpty()) {
             return Optional.empty();
         }
         return Optional.of((hasWon ? "an observer" : "a candidate") + " still waits at S" + follower
@@ -72,7 +72,7 @@ record CatchUpDrill(DrillGround ground) {
 
     private Optional<Long> newLease() {
         var request = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
-        return ground.answerTo(ground.leader(), store -> store.grantLease(request))
+        return drilled.answerTo(drilled.leader(), store -> store.grantLease(request))
                 .map(LeaseGrantResponse::getID);
     }
 

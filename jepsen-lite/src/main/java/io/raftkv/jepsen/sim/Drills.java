@@ -1,7 +1,7 @@
 package io.raftkv.jepsen.sim;
 
-import static io.raftkv.jepsen.sim.DrillGround.KEY;
-import static io.raftkv.jepsen.sim.DrillGround.PATIENCE;
+import static io.raftkv.jepsen.sim.DrillCluster.KEY;
+import static io.raftkv.jepsen.sim.DrillCluster.PATIENCE;
 
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
@@ -64,30 +64,30 @@ final class Drills {
     /** A log that may hold this much for a follower has room for all writes of a drill. */
     private static final long AMPLE_LOG_BYTES = 1 << 20;
 
-    private final DrillGround ground;
+    private final DrillCluster drilled;
     private final Simulation simulation;
     private final SimulatedServers servers;
     private final SimulatedCluster<?> cluster;
 
-    Drills(DrillGround ground) {
-        this.ground = ground;
-        this.simulation = ground.simulation();
-        this.servers = ground.servers();
-        this.cluster = ground.cluster();
+    Drills(DrillCluster drilled) {
+        this.drilled = drilled;
+        this.simulation = drilled.simulation();
+        this.servers = drilled.servers();
+        this.cluster = drilled.cluster();
     }
 
     /** Carries out the drills after which the stores can still be compared. Returns the first wrong answer. */
     Optional<Verdict> run() {
-        long leader = ground.leader();
+        long leader = drilled.leader();
         if (simulation.random("drills").nextInt(RUNS_PER_OUTAGE) == 0) {
             return end(leaseInOutage(leader));
         }
-        var followers = new ArrayList<>(ground.followers());
+        var followers = new ArrayList<>(drilled.followers());
         long isolated = followers.removeFirst();
         if (followers.isEmpty()) {
             return Optional.empty();
         }
-        ground.isolate(isolated);
+        drilled.isolate(isolated);
         return end(staleAnswer(leader, isolated)
                 .or(() -> fatalRemoval(leader, isolated, followers))
                 .or(() -> snapshotInVain(leader, isolated)));
@@ -96,29 +96,30 @@ final class Drills {
     /** In some runs, carries out a drill that compacts the stores or changes the members. Nothing may follow it. */
     Optional<Verdict> runLast() {
         RandomGenerator random = simulation.random("last drill");
-        if (ground.followers().size() < 2) {
+        if (drilled.followers().size() < 2) {
             return Optional.empty();
         }
         return end(
                 switch (random.nextInt(RUNS_PER_LAST_DRILL)) {
-                    case 0 -> new MemberDrill(ground, random).run();
-                    case 1 -> new CatchUpDrill(ground).run();
+                    case 0 -> new MemberDrill(drilled, random).run();
+                    case 1 -> new CatchUpDrill(drilled).run();
                     default -> Optional.empty();
                 });
     }
 
     private Optional<Verdict> end(Optional<String> wrong) {
-        ground.heal();
+        drilled.heal();
         return wrong.map(text -> new Verdict.Invalid(text, Set.of("wrong answer"), List.of()));
     }
 
     /** A server that is cut off must answer no request that has to see the latest write. */
     private Optional<String> staleAnswer(long leader, long isolated) {
-        if (ground.answerTo(leader, store -> store.put(Etcd.put(KEY, "1"))).isEmpty() || !cluster.isRunning(isolated)) {
+        if (drilled.answerTo(leader, store -> store.put(Etcd.put(KEY, "1"))).isEmpty()
+                || !cluster.isRunning(isolated)) {
             return Optional.empty();
         }
         var requests = linearizableRequests(servers.store(isolated));
-        simulation.runFor(Calm.INTERVAL);
+        simulation.runFor(StablePeriod.INTERVAL);
         return requests.entrySet().stream()
                 .filter(request -> isAnswered(request.getValue()))
                 .map(request -> "S" + isolated + " answered " + request.getKey()
@@ -195,13 +196,13 @@ final class Drills {
         }
         RaftNode<?> node = cluster.node(leader);
         SimulatedNetwork network = cluster.network();
-        ground.compactLog(leader);
+        drilled.compactLog(leader);
         network.hold(Parcel.OfSnapshot.class::isInstance);
         network.heal();
         simulation.runUntil(() -> network.held().stream().anyMatch(part -> part.to() == isolated), PATIENCE);
         Optional<Long> needed = entryAfterSnapshot(node, isolated);
         long term = node.raft().currentTerm();
-        ground.compactLog(leader);
+        drilled.compactLog(leader);
         return needed.filter(index -> node.raft().currentTerm() == term
                         && index < node.raft().log().firstIndex())
                 .map(index -> "S" + leader + " deleted entry " + index + ", which S" + isolated
@@ -219,18 +220,18 @@ final class Drills {
     private Optional<String> leaseInOutage(long leader) {
         var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE.toSeconds()).build();
         long begun = simulation.now();
-        Optional<LeaseGrantResponse> granted = ground.answerTo(leader, store -> store.grantLease(grant));
+        Optional<LeaseGrantResponse> granted = drilled.answerTo(leader, store -> store.grantLease(grant));
         if (granted.isEmpty()) {
             return Optional.empty();
         }
-        cluster.ids().forEach(ground::isolate);
+        cluster.ids().forEach(drilled::isolate);
         simulation.runFor(OUTAGE);
         cluster.network().heal();
         simulation.runUntil(() -> !cluster.leaders().isEmpty(), PATIENCE);
         simulation.runFor(Duration.ofSeconds(1));
         var renewal =
                 LeaseKeepAliveRequest.newBuilder().setID(granted.get().getID()).build();
-        return ground.answerTo(leader, store -> store.keepAlive(renewal))
+        return drilled.answerTo(leader, store -> store.keepAlive(renewal))
                 .filter(renewed -> renewed.getTTL() <= 0)
                 .filter(ended ->
                         simulation.now() - begun < OUTAGE.plus(PATIENCE).toNanos())

@@ -234,7 +234,7 @@ final class KeyspaceServers implements Servers<Attempt> {
         }
         Store store = store(server, recovered.get(checkups++ % recovered.size()));
         return probe(server)
-                .thenCompose(done -> new Checkup(store, first.nextCheckupKey(), /* isThorough= */ false).begin());
+                .thenCompose(done -> new SmokeCheck(store, first.nextCheckupKey(), /* isThorough= */ false).begin());
     }
 
     @Override

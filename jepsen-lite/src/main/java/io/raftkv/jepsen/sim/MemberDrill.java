@@ -45,14 +45,14 @@ final class MemberDrill {
     /** About the time that a quiet cluster needs for a change. */
     private static final long CHANGE_NANOS = 4_000_000;
 
-    private final DrillGround ground;
+    private final DrillCluster drilled;
     private final SimulatedCluster<?> cluster;
     private final RandomGenerator random;
     private @Nullable String wrong;
 
-    MemberDrill(DrillGround ground, RandomGenerator random) {
-        this.ground = ground;
-        this.cluster = ground.cluster();
+    MemberDrill(DrillCluster drilled, RandomGenerator random) {
+        this.drilled = drilled;
+        this.cluster = drilled.cluster();
         this.random = random;
     }
 
@@ -80,8 +80,8 @@ final class MemberDrill {
     private Optional<Long> promoteNewcomer() {
         cluster.add(NEWCOMER);
         var learner = new MembershipChange.Step.AddLearner(NEWCOMER, SimulatedCluster.addressOf(NEWCOMER));
-        var unused = ground.await(cluster.node(ground.leader()).changeMembers(MembershipChange.of(learner)));
-        ground.simulation().runFor(Duration.ofSeconds(1)); // to catch up
+        var unused = drilled.await(cluster.node(drilled.leader()).changeMembers(MembershipChange.of(learner)));
+        drilled.simulation().runFor(Duration.ofSeconds(1)); // to catch up
         var request = MemberPromoteRequest.newBuilder().setID(NEWCOMER);
         return change(
                         ClusterGrpc.getMemberPromoteMethod(),
@@ -122,25 +122,25 @@ final class MemberDrill {
     /** Asks a follower for a change. Empty if it has failed, or its answer is wrong. */
     private <Q extends Message, A> Optional<A> change(
             MethodDescriptor<Q, A> method, Q request, Function<A, List<Member>> shown, Predicate<List<Member>> isMade) {
-        var now = DrillGround.of(ground.simulation(), ground.servers());
+        var now = DrillCluster.of(drilled.simulation(), drilled.servers());
         if (now.isEmpty()) {
             return Optional.empty();
         }
         long leader = now.get().leader();
         long asked = now.get().followers().getFirst();
-        var response = DrillGround.rpcOf(ground.servers().store(asked)).ask(method, request);
+        var response = DrillCluster.rpcOf(drilled.servers().store(asked)).ask(method, request);
         if (random.nextBoolean()) {
             loseLeader(leader, response);
         }
-        Optional<A> answer = ground.await(response);
-        ground.heal();
+        Optional<A> answer = drilled.await(response);
+        drilled.heal();
         if (answer.isEmpty()) {
             return answer;
         }
         String made = "S" + asked + " reported " + method.getBareMethodName() + " as made, but ";
         if (!isMade.test(shown.apply(answer.get()))) {
             wrong = made + "the members in its answer do not show the change";
-        } else if (ground.answerTo(leader, store -> list(DrillGround.rpcOf(store)))
+        } else if (drilled.answerTo(leader, store -> list(DrillCluster.rpcOf(store)))
                 .filter(isMade.negate())
                 .isPresent()) {
             wrong = made + "a later linearizable MemberList of S" + leader + " does not show the change";
@@ -152,12 +152,12 @@ final class MemberDrill {
     private void loseLeader(long leader, CompletableFuture<?> response) {
         SimulatedNetwork network = cluster.network();
         network.hold(parcel -> parcel instanceof Parcel.OfMessage(ForwardedChange change));
-        ground.simulation().runUntil(() -> response.isDone() || !network.held().isEmpty(), DrillGround.PATIENCE);
+        drilled.simulation().runUntil(() -> response.isDone() || !network.held().isEmpty(), DrillCluster.PATIENCE);
         network.release();
         if (random.nextBoolean()) {
-            ground.simulation().runFor(Duration.ofNanos(random.nextLong(CHANGE_NANOS)));
+            drilled.simulation().runFor(Duration.ofNanos(random.nextLong(CHANGE_NANOS)));
         }
-        ground.isolate(leader);
+        drilled.isolate(leader);
     }
 
     /** Lists the members, linearizably. */

@@ -290,7 +290,7 @@ final class Recovery {
             }
             if (answer.state() == Future.State.FAILED) {
                 refusal = String.valueOf(answer.exceptionNow().getMessage());
-                isWrong = answer.exceptionNow() instanceof Checkup.WrongAnswerException;
+                isWrong = answer.exceptionNow() instanceof SmokeCheck.WrongAnswerException;
                 asked = null;
             }
             if (isWrong) {
@@ -340,7 +340,9 @@ final class Recovery {
     }
 
     private List<String> laggards() {
-        return latestLeader().map(leader -> Laggards.of(cluster(), leader)).orElse(List.of());
+        return latestLeader()
+                .map(leader -> LaggingMembers.of(cluster(), leader))
+                .orElse(List.of());
     }
 
     private SimulatedCluster<?> cluster() {

@@ -26,15 +26,15 @@ final class ServiceFaults {
 
     private final Simulation simulation;
     private final SimulatedServers servers;
-    private final Crowd crowd;
+    private final BackgroundLoad load;
     private boolean isAlarmWanted;
     private boolean isAlarmWatched;
     private boolean isHealed;
 
-    ServiceFaults(Simulation simulation, SimulatedServers servers, Crowd crowd) {
+    ServiceFaults(Simulation simulation, SimulatedServers servers, BackgroundLoad load) {
         this.simulation = simulation;
         this.servers = servers;
-        this.crowd = crowd;
+        this.load = load;
     }
 
     /** Injects a fault now. The result says later whether it took effect. */
@@ -44,8 +44,8 @@ final class ServiceFaults {
             case Fault.Defragment(Target target, Duration lasts) -> defragment(target, lasts);
             case Fault.NoSpace(boolean isActive) -> isActive ? raiseAlarm() : clearAlarm();
             case Fault.Overload(int requestsPerSecond) -> {
-                crowd.leave();
-                yield requestsPerSecond == 0 ? noEffect() : crowd.come(requestsPerSecond);
+                load.leave();
+                yield requestsPerSecond == 0 ? noEffect() : load.come(requestsPerSecond);
             }
             case Fault.BadClients onlyReal -> noEffect();
             case Fault.ClientLinks links -> noEffect();
@@ -56,7 +56,7 @@ final class ServiceFaults {
 
     /** Stops the extra clients, and clears all alarms, also those that clients have raised. */
     void heal() {
-        crowd.leave();
+        load.leave();
         isAlarmWanted = false;
         isHealed = true;
         startWatching();

@@ -402,7 +402,7 @@ public final class SimulatedRun<A extends Invocation> {
     /** The drills, if these are key-value servers that are ready for them. */
     Optional<Drills> drills() {
         return servers instanceof SimulatedServers stores
-                ? DrillGround.of(simulation, stores).map(Drills::new)
+                ? DrillCluster.of(simulation, stores).map(Drills::new)
                 : Optional.empty();
     }
 

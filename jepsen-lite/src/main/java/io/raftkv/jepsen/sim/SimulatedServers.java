@@ -86,7 +86,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     private final Simulation simulation;
     private final Build build;
     private final SimulatedCluster<KvResult> cluster;
-    private final Crowd crowd;
+    private final BackgroundLoad load;
     private final ServiceFaults faults;
     private final Map<Long, MemoryStore> memories = new HashMap<>();
     private final Map<Long, MvccStore> stores = new HashMap<>();
@@ -112,8 +112,8 @@ public final class SimulatedServers implements Servers<Attempt> {
         this.build = build;
 
         this.cluster = new SimulatedCluster<>(simulation, nodes, trace, this::stateMachineOf, this::configure);
-        this.crowd = new Crowd(simulation, this);
-        this.faults = new ServiceFaults(simulation, this, crowd);
+        this.load = new BackgroundLoad(simulation, this);
+        this.faults = new ServiceFaults(simulation, this, load);
     }
 
     private RaftNodeConfig configure(RaftNodeConfig usual) {
@@ -222,7 +222,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     @Override
     public CompletableFuture<?> checkUp(long server) {
         String key = nextCheckupKey();
-        var checkup = new Checkup(store(server), key, randomOf("checkups").nextInt(THOROUGH_CHECKUP) == 0);
+        var checkup = new SmokeCheck(store(server), key, randomOf("checkups").nextInt(THOROUGH_CHECKUP) == 0);
         if (hasKeptQuota) {
             return checkup.begin();
         }
@@ -244,8 +244,8 @@ public final class SimulatedServers implements Servers<Attempt> {
                         0,
                         replica.store().sizeInBytes()
                                 - replica.store().compaction().reclaimableBytes())
-                + QuotaCheckup.ROOM_BYTES);
-        return new QuotaCheckup(asRoot(server), server, key, randomOf("checkups"))
+                + QuotaCheck.ROOM_BYTES);
+        return new QuotaCheck(asRoot(server), server, key, randomOf("checkups"))
                 .begin()
                 .whenComplete((done, failure) -> replica.setQuota(0));
     }
@@ -365,7 +365,7 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     @Override
     public void addLoyalClients(int requestsPerSecond) {
-        var unused = crowd.come(requestsPerSecond, true);
+        var unused = load.come(requestsPerSecond, true);
     }
 
     @Override

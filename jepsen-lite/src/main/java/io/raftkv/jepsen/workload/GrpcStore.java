@@ -43,6 +43,7 @@ import io.raftkv.client.proto.raftkv.SessionGrpc;
 import io.raftkv.client.proto.v3lockpb.LockGrpc;
 import io.raftkv.client.proto.v3lockpb.LockRequest;
 import io.raftkv.client.proto.v3lockpb.LockResponse;
+import io.raftkv.common.Internal;
 import io.raftkv.server.kv.SessionTicket;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +58,7 @@ import java.util.function.Supplier;
  * @param lockPatience how long a client waits for a lock
  * @param clients see {@link Store#newClient}
  */
+@Internal
 public record GrpcStore(Rpc api, Duration lockPatience, Supplier<Optional<KvClient>> clients) implements Store {
     private static final String SESSION = "raftkv-session";
 

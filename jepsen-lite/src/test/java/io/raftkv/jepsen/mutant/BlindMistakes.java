@@ -124,7 +124,7 @@ final class BlindMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             ".setTarget(Compare.CompareTarget.VALUE)\n"
                                     + "                                .setResult(Compare.CompareResult.EQUAL)\n"
                                     + "                                .setValue(value))",

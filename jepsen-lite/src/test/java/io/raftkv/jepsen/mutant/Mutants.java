@@ -266,7 +266,7 @@ final class Mutants {
                     Trial.of("lock", "none").seconds(20),
                     3,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             "if (refused == null) {\n                        awaitTurn(name, place, turn);",
                             "if (refused == null) { turn.complete(answer.getHeader().getRevision());")));
 

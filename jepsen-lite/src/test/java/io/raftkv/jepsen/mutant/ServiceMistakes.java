@@ -14,7 +14,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             "AFTER_SEPARATOR = ByteString.copyFromUtf8(\"0\");",
                             "AFTER_SEPARATOR = ByteString.copyFromUtf8(\"1\");")),
             Mutant.of(
@@ -22,7 +22,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             ".addCompare(isHeld(place))\n                        .addSuccess(RequestOp.newBuilder()\n",
                             ".addSuccess(RequestOp.newBuilder()\n")),
             Mutant.of(
@@ -30,7 +30,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             ".setResult(Compare.CompareResult.EQUAL)\n"
                                     + "                .setCreateRevision(place.created())",
                             ".setResult(Compare.CompareResult.GREATER).setCreateRevision(place.created() - 1)")),
@@ -44,7 +44,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             ".setSortTarget(SortTarget.CREATE)\n                .setSortOrder(SortOrder.ASCEND)",
                             ".setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.ASCEND)")),
             Mutant.of(
@@ -52,7 +52,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             ".setSortOrder(SortOrder.ASCEND)",
                             ".setSortOrder(SortOrder.ASCEND).setSerializable(true)")),
             Mutant.of(
@@ -60,7 +60,7 @@ final class ServiceMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             "found.getKvs(0).getCreateRevision()",
                             "found.getKvs(0).getModRevision()")),
             Mutant.of(

@@ -118,7 +118,7 @@ final class StoreMistakes {
                     "a client misses that the lock was released between its look and its watch",
                     Trial.DRAWN,
                     1,
-                    ofServer("lock.LockQueue", ".setStartRevision(answer.getHeader().getRevision() + 1)", "")),
+                    ofServer("lock.WaitQueue", ".setStartRevision(answer.getHeader().getRevision() + 1)", "")),
             // A key disappears although it has no lease. An earlier key of this name had one and was deleted before
             // that lease ended.
             Mutant.of(
@@ -225,7 +225,7 @@ final class StoreMistakes {
                     Trial.DRAWN,
                     1,
                     ofServer(
-                            "lock.LockQueue",
+                            "lock.WaitQueue",
                             ".addCompare(isHeld(place))\n"
                                     + "                .addSuccess(RequestOp.newBuilder().setRequestRange(ahead))",
                             ".addSuccess(RequestOp.newBuilder().setRequestRange(ahead))")),

@@ -57,7 +57,7 @@ class DrillsTest {
     }
 
     /** Three servers that take each gRPC request for another. */
-    private static DrillGround ground(long seed, UnaryOperator<Object> misunderstanding) {
+    private static DrillCluster ground(long seed, UnaryOperator<Object> misunderstanding) {
         var build = new Build() {
             @Override
             public Store frontEnd(Store usual, MvccStore store) {
@@ -72,7 +72,7 @@ class DrillsTest {
         var simulation = new Simulation(seed);
         var servers = new SimulatedServers(simulation, 3, build, SimulatedRun.usualTrace());
         simulation.runFor(Duration.ofSeconds(5));
-        return DrillGround.of(simulation, servers).orElseThrow();
+        return DrillCluster.of(simulation, servers).orElseThrow();
     }
 
     private record Changing(UnaryOperator<Object> change) implements ClientInterceptor {

@@ -91,7 +91,7 @@ class WhereToLookTest {
         var unused = servers.store(leader).put(Etcd.put("a", "1"));
         simulation.runFor(Duration.ofMillis(300));
 
-        assertThat(Laggards.of(servers.cluster(), leader))
+        assertThat(LaggingMembers.of(servers.cluster(), leader))
                 .singleElement()
                 .asString()
                 .startsWith("S%d is stuck at entry %d of %d: it waits for entries from S%d"

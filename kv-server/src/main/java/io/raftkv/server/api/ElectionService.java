@@ -17,8 +17,8 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.admission.Authentication;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.lock.LeaderObservation;
-import io.raftkv.server.lock.LockQueue;
 import io.raftkv.server.lock.QueueEntry;
+import io.raftkv.server.lock.WaitQueue;
 import io.raftkv.server.lock.Waiters;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
@@ -127,7 +127,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 observer);
     }
 
-    private LockQueue line() {
+    private WaitQueue line() {
         return waiting.as(Authentication.caller()).line();
     }
 

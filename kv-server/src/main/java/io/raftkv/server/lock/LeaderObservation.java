@@ -7,7 +7,7 @@ import io.raftkv.client.proto.mvccpb.KeyValue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the first client in a {@link LockQueue} to an observer, and each change. Thread-safe. */
+/** Reports the first client in a {@link WaitQueue} to an observer, and each change. Thread-safe. */
 public final class LeaderObservation implements AutoCloseable {
 
     /** Receives the reports. Never called concurrently. */
@@ -24,7 +24,7 @@ public final class LeaderObservation implements AutoCloseable {
         void fail(Throwable cause);
     }
 
-    private final LockQueue line;
+    private final WaitQueue line;
     private final ByteString name;
     private final Observer observer;
     private @Nullable KeyValue told;
@@ -33,7 +33,7 @@ public final class LeaderObservation implements AutoCloseable {
     private boolean isClosed;
 
     /** Creates an observation of the line with this name. It starts with the first {@link #look()}. */
-    public LeaderObservation(LockQueue line, ByteString name, Observer observer) {
+    public LeaderObservation(WaitQueue line, ByteString name, Observer observer) {
         this.line = line;
         this.name = name;
         this.observer = observer;
@@ -66,7 +66,7 @@ public final class LeaderObservation implements AutoCloseable {
             told = now;
             observer.tell(now, revision);
         }
-        var everybody = LockQueue.everybody(name);
+        var everybody = WaitQueue.everybody(name);
         var next = Change.of(
                 WatchCreateRequest.newBuilder()
                         .setKey(everybody.getKey())

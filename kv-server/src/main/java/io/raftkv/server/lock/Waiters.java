@@ -8,12 +8,12 @@ import io.raftkv.server.rights.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets clients wait for their turn in a {@link LockQueue}. Thread-safe.
+ * Lets clients wait for their turn in a {@link WaitQueue}. Thread-safe.
  *
  * @param line the line in which they wait
  * @param leases grants leases to clients that have none
  */
-public record Waiters(LockQueue line, LeaseRequests leases) {
+public record Waiters(WaitQueue line, LeaseRequests leases) {
 
     /**
      * The TTL, in seconds, of the lease that is granted to a client without one; as in etcd. Only the client can renew
@@ -23,7 +23,7 @@ public record Waiters(LockQueue line, LeaseRequests leases) {
 
     /** The same for a client, which needs the rights to read and write the keys of the line. */
     public Waiters as(Caller client) {
-        return new Waiters(new LockQueue(line.store().as(client), line.watches()), leases);
+        return new Waiters(new WaitQueue(line.store().as(client), line.watches()), leases);
     }
 
     /**

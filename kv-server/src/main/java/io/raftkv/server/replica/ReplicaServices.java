@@ -30,7 +30,7 @@ import io.raftkv.server.auth.PasswordWorker;
 import io.raftkv.server.auth.Passwords;
 import io.raftkv.server.lease.LeaseRequests;
 import io.raftkv.server.lease.Lessor;
-import io.raftkv.server.lock.LockQueue;
+import io.raftkv.server.lock.WaitQueue;
 import io.raftkv.server.lock.Waiters;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.observe.HttpEndpoints;
@@ -158,7 +158,7 @@ public final class ReplicaServices {
         var requests = replica.requests();
         var watches = watches();
         var leases = leases();
-        var waiters = new Waiters(new LockQueue(requests, watches), leases);
+        var waiters = new Waiters(new WaitQueue(requests, watches), leases);
         return List.of(
                 new KvService(requests, settings.streams().rangePartBytes()),
                 sessions,

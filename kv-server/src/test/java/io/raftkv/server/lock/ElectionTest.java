@@ -15,7 +15,7 @@ class ElectionTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("boss");
 
     private final SimulatedLocks locks = new SimulatedLocks();
-    private final LockQueue line = locks.line();
+    private final WaitQueue line = locks.line();
     private final Watcher watcher = new Watcher();
 
     /** Records the reported leaders. */

@@ -53,7 +53,7 @@ public final class SimulatedLocks {
                 lessor,
                 member.simulation().random("leases"),
                 ELECTION_TIMEOUT);
-        waiting = new Waiters(new LockQueue(replicated, watches), leases);
+        waiting = new Waiters(new WaitQueue(replicated, watches), leases);
     }
 
     public SimulatedMember member() {
@@ -64,7 +64,7 @@ public final class SimulatedLocks {
         return waiting;
     }
 
-    LockQueue line() {
+    WaitQueue line() {
         return waiting.line();
     }
 
@@ -88,7 +88,7 @@ public final class SimulatedLocks {
     /** The keys of all clients in the line for a lock. */
     List<String> keys(String name) {
         return await(member.replicated()
-                        .range(LockQueue.everybody(ByteString.copyFromUtf8(name))
+                        .range(WaitQueue.everybody(ByteString.copyFromUtf8(name))
                                 .build()))
                 .getKvsList()
                 .stream()

@@ -3,8 +3,8 @@ package io.raftkv.benchmarks.compare.failover;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
-import io.raftkv.benchmarks.compare.kv.Servers;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import java.io.IOException;
@@ -97,11 +97,11 @@ public final class FailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         check();
-        Servers.prepare(target);
+        ComparedServers.prepare(target);
         List<Failover> failovers = new ArrayList<>();
         ReadBack readBack;
         var flags = List.of("--election-timeout=" + electionTimeoutMillis);
-        try (var servers = Servers.start(target, SERVERS, flags);
+        try (var servers = ComparedServers.start(target, SERVERS, flags);
                 var reader = new KvClient(clientOf(servers).requestTimeout(PATIENCE));
                 var asker = new KvClient(clientOf(servers));
                 var load = new UniquePuts(servers.endpoints(), clients)) {
@@ -117,7 +117,7 @@ public final class FailoverCommand implements Callable<Integer> {
         return report(failovers, readBack);
     }
 
-    private static KvClientConfig clientOf(Servers servers) {
+    private static KvClientConfig clientOf(ComparedServers servers) {
         return KvClientConfig.of(servers.endpoints().toArray(String[]::new));
     }
 
@@ -136,7 +136,7 @@ public final class FailoverCommand implements Callable<Integer> {
     }
 
     /** One run, which begins and ends with three healthy servers. */
-    private static Failover killLeader(int run, Servers servers, Members members, UniquePuts load)
+    private static Failover killLeader(int run, ComparedServers servers, Members members, UniquePuts load)
             throws IOException, InterruptedException {
         var acknowledgements = load.spreadAndWatch();
         TimeUnit.NANOSECONDS.sleep(STEADY.toNanos());

@@ -1,6 +1,6 @@
 package io.raftkv.benchmarks.compare.failover;
 
-import io.raftkv.benchmarks.compare.Report;
+import io.raftkv.benchmarks.compare.ComparisonReport;
 import io.raftkv.benchmarks.compare.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,9 +55,9 @@ record FailoverReport(String heading, Duration electionTimeout, List<Failover> f
                     text,
                     Integer.toString(failover.run()),
                     failover.killed(),
-                    Report.number(failover.perSecondBefore()),
-                    Report.number(failover.gapMillis()),
-                    Report.number(failover.halfMillis()));
+                    ComparisonReport.number(failover.perSecondBefore()),
+                    ComparisonReport.number(failover.gapMillis()),
+                    ComparisonReport.number(failover.halfMillis()));
         }
         text.append("\n| | min | median | max |\n|---|---|---|---|\n");
         distribution(text, "gap ms", values(Failover::gapMillis));
@@ -68,7 +68,7 @@ record FailoverReport(String heading, Duration electionTimeout, List<Failover> f
                 text,
                 "median gap ÷ election timeout of " + electionTimeout.toMillis() + " ms",
                 "≤ " + MAX_GAP_IN_ELECTION_TIMEOUTS,
-                Report.number(ratio),
+                ComparisonReport.number(ratio),
                 verdict(ratio <= MAX_GAP_IN_ELECTION_TIMEOUTS));
         row(
                 text,
@@ -105,9 +105,9 @@ record FailoverReport(String heading, Duration electionTimeout, List<Failover> f
         row(
                 text,
                 title,
-                Report.number(sorted[0]),
-                Report.number(Samples.median(sorted)),
-                Report.number(sorted[sorted.length - 1]));
+                ComparisonReport.number(sorted[0]),
+                ComparisonReport.number(Samples.median(sorted)),
+                ComparisonReport.number(sorted[sorted.length - 1]));
     }
 
     private static String verdict(boolean reached) {

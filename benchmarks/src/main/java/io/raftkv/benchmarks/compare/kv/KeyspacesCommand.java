@@ -2,15 +2,15 @@ package io.raftkv.benchmarks.compare.kv;
 
 import io.raftkv.benchmarks.compare.Case;
 import io.raftkv.benchmarks.compare.ComparisonOptions;
+import io.raftkv.benchmarks.compare.ComparisonReport;
+import io.raftkv.benchmarks.compare.ComparisonTarget;
 import io.raftkv.benchmarks.compare.Metric;
-import io.raftkv.benchmarks.compare.Report;
 import io.raftkv.benchmarks.compare.Sample;
 import io.raftkv.benchmarks.compare.Samples;
 import io.raftkv.benchmarks.compare.Surroundings;
-import io.raftkv.benchmarks.compare.Target;
 import io.raftkv.benchmarks.load.ClosedLoop;
 import io.raftkv.benchmarks.load.ClosedLoop.Route;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import java.io.IOException;
@@ -83,8 +83,8 @@ public final class KeyspacesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         var plan = options.plan(Plan.QUICK, Plan.FULL, Plan::rounds);
-        Servers.prepare(ServerKind.RAFTKV);
-        try (var servers = Servers.start(ServerKind.RAFTKV, SERVERS, List.of());
+        ComparedServers.prepare(ServerKind.RAFTKV);
+        try (var servers = ComparedServers.start(ServerKind.RAFTKV, SERVERS, List.of());
                 var client = new KvClient(KvClientConfig.of(servers.endpoints().toArray(String[]::new)));
                 var many = servers.load(KEYS / KEYSPACES);
                 var one = servers.load(KEYS)) {
@@ -105,10 +105,10 @@ public final class KeyspacesCommand implements Callable<Integer> {
         String heading = "Many keyspaces on " + SERVERS + " servers; medians of " + plan.rounds() + " rounds. "
                 + Surroundings.describe() + ".\n\n" + String.join("\n", lines);
         var targets = PUTS.stream()
-                .map(of -> new Target("puts", of, Metric.THROUGHPUT, ONE, 0.8))
+                .map(of -> new ComparisonTarget("puts", of, Metric.THROUGHPUT, ONE, 0.8))
                 .toList();
-        System.out.print(
-                new Report("keyspaces", heading, MANY, CONCURRENCY, targets).write(samples, options.directory()));
+        System.out.print(new ComparisonReport("keyspaces", heading, MANY, CONCURRENCY, targets)
+                .write(samples, options.directory()));
         System.err.println("compare: written to " + options.directory());
         return 0;
     }
@@ -118,7 +118,7 @@ public final class KeyspacesCommand implements Callable<Integer> {
         System.err.println(line);
     }
 
-    private void measureIdle(Plan plan, Servers servers, String when) throws InterruptedException {
+    private void measureIdle(Plan plan, ComparedServers servers, String when) throws InterruptedException {
         Thread.sleep(plan.settle());
         var before = servers.use();
         Thread.sleep(plan.settle());
@@ -137,7 +137,7 @@ public final class KeyspacesCommand implements Callable<Integer> {
             long begin = System.nanoTime();
             client.keyspaces().add("k" + i, REPLICAS, 0);
             load.use(List.of(new Route("k" + i, i % SERVERS)));
-            while (load.run(Workload.PUT, 1, Duration.ZERO, Duration.ofMillis(1))
+            while (load.run(LoadWorkload.PUT, 1, Duration.ZERO, Duration.ofMillis(1))
                             .operations()
                     == 0) {
                 if (System.nanoTime() - begin > Duration.ofMinutes(1).toNanos()) {
@@ -173,11 +173,12 @@ public final class KeyspacesCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private void comparePuts(Plan plan, Servers servers, ClosedLoop many, ClosedLoop one) throws InterruptedException {
+    private void comparePuts(Plan plan, ComparedServers servers, ClosedLoop many, ClosedLoop one)
+            throws InterruptedException {
         System.err.println("compare: warming up");
         int clients = PUTS.get(1).concurrency();
-        one.run(Workload.PUT, clients, Duration.ZERO, plan.warmUp().dividedBy(5));
-        many.run(Workload.PUT, clients, Duration.ZERO, plan.warmUp());
+        one.run(LoadWorkload.PUT, clients, Duration.ZERO, plan.warmUp().dividedBy(5));
+        many.run(LoadWorkload.PUT, clients, Duration.ZERO, plan.warmUp());
         awaitMerges(servers);
         for (int round = 1; round <= plan.rounds(); round++) {
             for (Case of : PUTS) {
@@ -195,7 +196,7 @@ public final class KeyspacesCommand implements Callable<Integer> {
     }
 
     /** Waits until RocksDB has merged the files of a load, because the next one would otherwise pay for that. */
-    private static void awaitMerges(Servers servers) throws InterruptedException {
+    private static void awaitMerges(ComparedServers servers) throws InterruptedException {
         var look = Duration.ofSeconds(1);
         for (int looks = 0; looks < MAX_MERGE_SECONDS; looks++) {
             var before = servers.use();
@@ -214,11 +215,11 @@ public final class KeyspacesCommand implements Callable<Integer> {
                 .orElseThrow();
     }
 
-    private void measureBeside(Plan plan, Servers servers, ClosedLoop single, ClosedLoop neighbor, Case of)
+    private void measureBeside(Plan plan, ComparedServers servers, ClosedLoop single, ClosedLoop neighbor, Case of)
             throws InterruptedException, ExecutionException {
         try (var beside = Executors.newSingleThreadExecutor()) {
             var busy = beside.submit(
-                    () -> neighbor.run(Workload.PUT, PUTS.getFirst().concurrency(), RAMP, plan.duration()));
+                    () -> neighbor.run(LoadWorkload.PUT, PUTS.getFirst().concurrency(), RAMP, plan.duration()));
             measure(plan, servers, single, MANY, of, 1);
             say(String.format(
                     Locale.ROOT,
@@ -228,11 +229,11 @@ public final class KeyspacesCommand implements Callable<Integer> {
         }
     }
 
-    private void measure(Plan plan, Servers servers, ClosedLoop load, String contender, Case of, int round)
+    private void measure(Plan plan, ComparedServers servers, ClosedLoop load, String contender, Case of, int round)
             throws InterruptedException {
         var before = CompletableFuture.supplyAsync(
                 servers::use, CompletableFuture.delayedExecutor(RAMP.toMillis(), TimeUnit.MILLISECONDS));
-        var measured = load.run(Workload.PUT, of.concurrency(), RAMP, plan.duration());
+        var measured = load.run(LoadWorkload.PUT, of.concurrency(), RAMP, plan.duration());
         var sample = new Sample(contender, of, round, measured, servers.use().since(before.join()));
         samples.add(sample);
         System.err.println(sample.progress(plan.rounds(), CONCURRENCY));

@@ -2,9 +2,9 @@ package io.raftkv.benchmarks.compare.kv;
 
 import io.raftkv.benchmarks.compare.Case;
 import io.raftkv.benchmarks.compare.ComparisonOptions;
-import io.raftkv.benchmarks.compare.Report;
+import io.raftkv.benchmarks.compare.ComparisonReport;
 import io.raftkv.benchmarks.compare.Surroundings;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -55,10 +55,10 @@ public final class KvCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static Report report(KvPlan plan, Set<ServerKind> kinds) throws IOException {
+    private static ComparisonReport report(KvPlan plan, Set<ServerKind> kinds) throws IOException {
         String heading = "Servers: " + ServerKind.describe(kinds) + "; medians of " + plan.rounds() + " rounds, "
                 + plan.keys() + " keys, values of 256 B. " + Surroundings.describe() + ".";
-        return new Report("kv", heading, ServerKind.RAFTKV.title(), "clients", KvPlan.targets());
+        return new ComparisonReport("kv", heading, ServerKind.RAFTKV.title(), "clients", KvPlan.targets());
     }
 
     /** The measurements of one kind of server in one round. */
@@ -66,8 +66,8 @@ public final class KvCommand implements Callable<Integer> {
 
         void take() throws InterruptedException {
             Thread.sleep(plan.idle());
-            measure(KvPlan.firstPuts(KvPlan.WARM_UP_CLIENTS), Workload.PUT, Duration.ZERO, plan.first());
-            measure(KvPlan.firstPuts(1), Workload.PUT, Duration.ZERO, plan.duration());
+            measure(KvPlan.firstPuts(KvPlan.WARM_UP_CLIENTS), LoadWorkload.PUT, Duration.ZERO, plan.first());
+            measure(KvPlan.firstPuts(1), LoadWorkload.PUT, Duration.ZERO, plan.duration());
             turn.load().fill(KvPlan.WARM_UP_CLIENTS);
             for (var workload : KvPlan.WORKLOADS) {
                 turn.load().run(workload, KvPlan.WARM_UP_CLIENTS, Duration.ZERO, plan.warmUp(workload));
@@ -77,7 +77,7 @@ public final class KvCommand implements Callable<Integer> {
             }
         }
 
-        private void measure(Case of, Workload workload, Duration settle, Duration duration)
+        private void measure(Case of, LoadWorkload workload, Duration settle, Duration duration)
                 throws InterruptedException {
             turn.load().run(workload, of.concurrency(), Duration.ZERO, settle);
             turn.measure(of, () -> turn.load().run(workload, of.concurrency(), Duration.ZERO, duration));

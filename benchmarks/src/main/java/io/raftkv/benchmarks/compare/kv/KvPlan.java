@@ -1,9 +1,9 @@
 package io.raftkv.benchmarks.compare.kv;
 
 import io.raftkv.benchmarks.compare.Case;
+import io.raftkv.benchmarks.compare.ComparisonTarget;
 import io.raftkv.benchmarks.compare.Metric;
-import io.raftkv.benchmarks.compare.Target;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,13 +39,13 @@ record KvPlan(
      * The measured loads, in order. Puts come after the gets, which warm up the code that all requests share, and
      * before the other loads, most of which write.
      */
-    static final List<Workload> WORKLOADS = List.of(
-            Workload.LINEARIZABLE_GET,
-            Workload.SERIALIZABLE_GET,
-            Workload.PUT,
-            Workload.MIXED,
-            Workload.TRANSACTION,
-            Workload.PAGE);
+    static final List<LoadWorkload> WORKLOADS = List.of(
+            LoadWorkload.LINEARIZABLE_GET,
+            LoadWorkload.SERIALIZABLE_GET,
+            LoadWorkload.PUT,
+            LoadWorkload.MIXED,
+            LoadWorkload.TRANSACTION,
+            LoadWorkload.PAGE);
 
     /** The number of clients for filling the store and for warming up. */
     static final int WARM_UP_CLIENTS = 256;
@@ -86,12 +86,12 @@ record KvPlan(
     }
 
     /** How long a kind of load runs before it is measured. */
-    Duration warmUp(Workload workload) {
-        return workload == Workload.PUT ? putWarmUp : warmUp;
+    Duration warmUp(LoadWorkload workload) {
+        return workload == LoadWorkload.PUT ? putWarmUp : warmUp;
     }
 
     /** Numbers of clients for a kind of load. */
-    static List<Integer> clients(Workload workload) {
+    static List<Integer> clients(LoadWorkload workload) {
         return switch (workload) {
             case TRANSACTION, PAGE -> List.of(64);
             case PUT, LINEARIZABLE_GET, SERIALIZABLE_GET, MIXED -> List.of(1, 16, 64, 256, 1000);
@@ -104,16 +104,16 @@ record KvPlan(
     }
 
     static Case puts(int clients) {
-        return new Case(Workload.PUT.title(), clients);
+        return new Case(LoadWorkload.PUT.title(), clients);
     }
 
     static Case gets(boolean isSerializable) {
-        var workload = isSerializable ? Workload.SERIALIZABLE_GET : Workload.LINEARIZABLE_GET;
+        var workload = isSerializable ? LoadWorkload.SERIALIZABLE_GET : LoadWorkload.LINEARIZABLE_GET;
         return new Case(workload.title(), WARM_UP_CLIENTS);
     }
 
     /** The targets of this project's server, for both load generators. */
-    static List<Target> targets() {
+    static List<ComparisonTarget> targets() {
         var ofOne = List.of(
                 target(firstPuts(WARM_UP_CLIENTS), Metric.THROUGHPUT, 1),
                 target(puts(WARM_UP_CLIENTS), Metric.THROUGHPUT, 3),
@@ -129,13 +129,13 @@ record KvPlan(
                 .toList();
     }
 
-    private static Target target(Case of, Metric metric, double bound) {
+    private static ComparisonTarget target(Case of, Metric metric, double bound) {
         String what = of.load() + ", "
                 + switch (metric) {
                     case P50 -> "latency p50";
                     case RESIDENT -> "memory";
                     default -> "throughput";
                 };
-        return new Target(what, of, metric, ServerKind.ETCD.title(), bound);
+        return new ComparisonTarget(what, of, metric, ServerKind.ETCD.title(), bound);
     }
 }

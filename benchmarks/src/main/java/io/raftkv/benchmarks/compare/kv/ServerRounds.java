@@ -39,12 +39,12 @@ public record ServerRounds(Set<ServerKind> kinds, int rounds, String concurrency
      */
     public Samples run(int keys, Measurements measurements) throws IOException, InterruptedException {
         for (var kind : kinds) {
-            Servers.prepare(kind);
+            ComparedServers.prepare(kind);
         }
         var samples = new Samples();
         for (int round = 1; round <= rounds; round++) {
             for (var kind : kinds) {
-                try (var servers = Servers.start(kind);
+                try (var servers = ComparedServers.start(kind);
                         var load = servers.load(keys)) {
                     measurements.take(new Turn(kind, round, servers, load, samples));
                 }
@@ -57,11 +57,11 @@ public record ServerRounds(Set<ServerKind> kinds, int rounds, String concurrency
     public final class Turn {
         private final ServerKind kind;
         private final int round;
-        private final Servers servers;
+        private final ComparedServers servers;
         private final ClosedLoop load;
         private final Samples samples;
 
-        private Turn(ServerKind kind, int round, Servers servers, ClosedLoop load, Samples samples) {
+        private Turn(ServerKind kind, int round, ComparedServers servers, ClosedLoop load, Samples samples) {
             this.kind = kind;
             this.round = round;
             this.servers = servers;
@@ -70,7 +70,7 @@ public record ServerRounds(Set<ServerKind> kinds, int rounds, String concurrency
         }
 
         /** The running servers. */
-        public Servers servers() {
+        public ComparedServers servers() {
             return servers;
         }
 

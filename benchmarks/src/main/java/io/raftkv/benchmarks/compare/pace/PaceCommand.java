@@ -2,11 +2,11 @@ package io.raftkv.benchmarks.compare.pace;
 
 import io.raftkv.benchmarks.compare.Case;
 import io.raftkv.benchmarks.compare.ComparisonOptions;
-import io.raftkv.benchmarks.compare.Report;
+import io.raftkv.benchmarks.compare.ComparisonReport;
 import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
 import io.raftkv.benchmarks.compare.kv.ServerRounds;
-import io.raftkv.benchmarks.compare.kv.Servers;
 import io.raftkv.benchmarks.compare.watch.CountedWatches;
 import io.raftkv.benchmarks.load.ClosedLoop;
 import java.io.IOException;
@@ -41,7 +41,7 @@ public final class PaceCommand implements Callable<Integer> {
         rounds.run(1, turn -> measureMix(plan, turn)).all().forEach(samples::add);
         String heading = "At the pace of real use: " + ServerKind.describe(kinds) + "; medians of " + plan.rounds()
                 + " rounds. " + Surroundings.describe() + ".";
-        var report = new Report("pace", heading, ServerKind.RAFTKV.title(), CONCURRENCY, PacePlan.targets());
+        var report = new ComparisonReport("pace", heading, ServerKind.RAFTKV.title(), CONCURRENCY, PacePlan.targets());
         System.out.print(report.write(samples, options.directory()));
         System.err.println("compare: written to " + options.directory());
         return 0;
@@ -49,9 +49,9 @@ public final class PaceCommand implements Callable<Integer> {
 
     /** Otherwise the first servers would share the processors with this JVM's compilers. */
     private static void warmUpTheGenerator() throws IOException, InterruptedException {
-        Servers.prepare(ServerKind.RAFTKV);
+        ComparedServers.prepare(ServerKind.RAFTKV);
         System.err.println("compare: warming up the load generator");
-        try (var servers = Servers.start(ServerKind.RAFTKV);
+        try (var servers = ComparedServers.start(ServerKind.RAFTKV);
                 var requests = new Requests(servers.endpoints());
                 var watches = watchAllKeys(servers)) {
             watches.awaitEvents(0);
@@ -76,7 +76,7 @@ public final class PaceCommand implements Callable<Integer> {
     }
 
     /** One watch on each server, as three API servers have. */
-    private static CountedWatches watchAllKeys(Servers servers) throws InterruptedException {
+    private static CountedWatches watchAllKeys(ComparedServers servers) throws InterruptedException {
         return new CountedWatches(
                 servers.endpoints(), servers.endpoints().size(), ClosedLoop.key(0), Requests.AFTER_ALL_KEYS);
     }

@@ -1,8 +1,8 @@
 package io.raftkv.benchmarks.compare.pace;
 
 import io.raftkv.benchmarks.compare.Case;
+import io.raftkv.benchmarks.compare.ComparisonTarget;
 import io.raftkv.benchmarks.compare.Metric;
-import io.raftkv.benchmarks.compare.Target;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ record PacePlan(int rounds, Duration duration, Duration between) {
     }
 
     /** The targets of this project's server. */
-    static List<Target> targets() {
+    static List<ComparisonTarget> targets() {
         return List.of(
                 target(FIRST_PUTS, Metric.CPU, 1),
                 target(FIRST_PUTS, Metric.P50, 1),
@@ -48,7 +48,7 @@ record PacePlan(int rounds, Duration duration, Duration between) {
                 target(LATER_MIX, Metric.RESIDENT, 1.5));
     }
 
-    private static Target target(Case of, Metric metric, double bound) {
-        return new Target(of.load() + ", " + metric.title(), of, metric, ServerKind.ETCD.title(), bound);
+    private static ComparisonTarget target(Case of, Metric metric, double bound) {
+        return new ComparisonTarget(of.load() + ", " + metric.title(), of, metric, ServerKind.ETCD.title(), bound);
     }
 }

@@ -3,8 +3,8 @@ package io.raftkv.benchmarks.compare.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.benchmarks.compare.ComparisonOptions;
+import io.raftkv.benchmarks.compare.ComparisonReport;
 import io.raftkv.benchmarks.compare.Measurement;
-import io.raftkv.benchmarks.compare.Report;
 import io.raftkv.benchmarks.compare.Sample;
 import io.raftkv.benchmarks.compare.Samples;
 import io.raftkv.benchmarks.compare.Surroundings;
@@ -131,11 +131,11 @@ public final class RaftCommand implements Callable<Integer> {
                 : cluster.closed(load.row().concurrency(), load.payloadBytes(), load.duration());
     }
 
-    private static Report report(RaftPlan plan, Set<Library> libraries) {
+    private static ComparisonReport report(RaftPlan plan, Set<Library> libraries) {
         String names = libraries.stream().map(Library::title).collect(Collectors.joining(", "));
         String heading = "Raft libraries: " + names + "; medians of " + plan.rounds() + " rounds. "
                 + Surroundings.describe() + ".";
-        return new Report("raft", heading, Library.RAFTKV.title(), "window", RaftPlan.targets());
+        return new ComparisonReport("raft", heading, Library.RAFTKV.title(), "window", RaftPlan.targets());
     }
 
     private Set<Library> libraries() {

@@ -1,8 +1,8 @@
 package io.raftkv.benchmarks.compare.raft;
 
 import io.raftkv.benchmarks.compare.Case;
+import io.raftkv.benchmarks.compare.ComparisonTarget;
 import io.raftkv.benchmarks.compare.Metric;
-import io.raftkv.benchmarks.compare.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,8 +88,8 @@ record RaftPlan(int rounds, Load cold, List<Load> warmUp, List<Load> loads) {
     }
 
     /** The targets of this project's library. */
-    static List<Target> targets() {
-        List<Target> targets = new ArrayList<>();
+    static List<ComparisonTarget> targets() {
+        List<ComparisonTarget> targets = new ArrayList<>();
         targets.add(throughput(64, 2.5));
         targets.add(throughput(256, 2.5));
         targets.add(throughput(1024, 3));
@@ -101,16 +101,16 @@ record RaftPlan(int rounds, Load cold, List<Load> warmUp, List<Load> loads) {
     }
 
     /** At least {@code ratio} times SOFAJRaft's throughput. */
-    static Target throughput(int window, double ratio) {
+    static ComparisonTarget throughput(int window, double ratio) {
         return target("throughput, 256 B", window, Metric.THROUGHPUT, Library.JRAFT.title(), ratio);
     }
 
     /** At most {@code ratio} times SOFAJRaft's latency. */
-    static Target latency(int window, Metric metric, double ratio) {
+    static ComparisonTarget latency(int window, Metric metric, double ratio) {
         return target("latency " + metric.title() + ", 256 B", window, metric, Library.JRAFT.title(), ratio);
     }
 
-    private static Target target(String what, int window, Metric metric, String peer, double bound) {
-        return new Target(what, new Case(Load.size(PAYLOAD_BYTES), window), metric, peer, bound);
+    private static ComparisonTarget target(String what, int window, Metric metric, String peer, double bound) {
+        return new ComparisonTarget(what, new Case(Load.size(PAYLOAD_BYTES), window), metric, peer, bound);
     }
 }

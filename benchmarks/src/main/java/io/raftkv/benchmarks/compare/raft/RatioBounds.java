@@ -1,9 +1,9 @@
 package io.raftkv.benchmarks.compare.raft;
 
+import io.raftkv.benchmarks.compare.ComparisonTarget;
 import io.raftkv.benchmarks.compare.Metric;
 import io.raftkv.benchmarks.compare.Samples;
 import io.raftkv.benchmarks.compare.Surroundings;
-import io.raftkv.benchmarks.compare.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  *
  * @param bounds at least one ratio to the peer
  */
-record RatioBounds(List<Target> bounds) {
+record RatioBounds(List<ComparisonTarget> bounds) {
 
     private static final Pattern NAME = Pattern.compile("(throughput|p50)\\.([1-9][0-9]{0,5})");
 
@@ -69,7 +69,7 @@ record RatioBounds(List<Target> bounds) {
         try (var reader = Files.newBufferedReader(file)) {
             properties.load(reader);
         }
-        List<Target> bounds = new ArrayList<>();
+        List<ComparisonTarget> bounds = new ArrayList<>();
         for (String name : new TreeSet<>(properties.stringPropertyNames())) {
             bounds.add(bound(file, name, properties.getProperty(name)));
         }
@@ -79,7 +79,7 @@ record RatioBounds(List<Target> bounds) {
         return new RatioBounds(bounds);
     }
 
-    private static Target bound(Path file, String name, String value) {
+    private static ComparisonTarget bound(Path file, String name, String value) {
         var parts = NAME.matcher(name);
         if (!parts.matches()) {
             throw new IllegalArgumentException(file + ": " + name + " must be throughput.WINDOW or p50.WINDOW");
@@ -124,7 +124,7 @@ record RatioBounds(List<Target> bounds) {
         return outcome;
     }
 
-    private static boolean answered(Samples samples, String contender, Target bound) {
+    private static boolean answered(Samples samples, String contender, ComparisonTarget bound) {
         return samples.median(contender, bound.of(), Metric.THROUGHPUT) > 0;
     }
 }

@@ -2,13 +2,13 @@ package io.raftkv.benchmarks.compare.watch;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.benchmarks.compare.ComparisonOptions;
+import io.raftkv.benchmarks.compare.ComparisonReport;
 import io.raftkv.benchmarks.compare.Measurement;
-import io.raftkv.benchmarks.compare.Report;
 import io.raftkv.benchmarks.compare.Surroundings;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
 import io.raftkv.benchmarks.compare.kv.ServerRounds;
 import io.raftkv.benchmarks.load.ClosedLoop;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.Put;
@@ -43,7 +43,7 @@ public final class WatchCommand implements Callable<Integer> {
         var plan = options.plan(WatchPlan.quick(), WatchPlan.full(), WatchPlan::rounds);
         var samples = new ServerRounds(kinds, plan.rounds(), CONCURRENCY)
                 .run(KEYS, turn -> new Measurements(plan, turn).take());
-        var report = new Report(
+        var report = new ComparisonReport(
                 "watch",
                 "Watches and leases: " + ServerKind.describe(kinds) + "; medians of " + plan.rounds()
                         + " rounds, values of 256 B, " + plan.leases() + " leases. " + Surroundings.describe() + ".",
@@ -59,7 +59,7 @@ public final class WatchCommand implements Callable<Integer> {
     private record Measurements(WatchPlan plan, ServerRounds.Turn turn) {
 
         void take() throws InterruptedException {
-            turn.load().run(Workload.PUT, WatchPlan.CLIENTS, Duration.ZERO, plan.warmUp());
+            turn.load().run(LoadWorkload.PUT, WatchPlan.CLIENTS, Duration.ZERO, plan.warmUp());
             for (int watches : plan.watches()) {
                 try (var opened = new CountedWatches(endpoints(), watches, WATCHED, ByteString.EMPTY)) {
                     long before =
@@ -75,7 +75,7 @@ public final class WatchCommand implements Callable<Integer> {
                 opened.awaitEvents(0);
                 turn.measure(
                         WatchPlan.watchedPuts(watches),
-                        () -> turn.load().run(Workload.PUT, WatchPlan.CLIENTS, Duration.ZERO, plan.duration()));
+                        () -> turn.load().run(LoadWorkload.PUT, WatchPlan.CLIENTS, Duration.ZERO, plan.duration()));
             }
             try (var leases = new LeaseLoad(endpoints())) {
                 turn.measure(WatchPlan.grants(), () -> leases.grant(plan.leases(), WatchPlan.CLIENTS));

@@ -1,8 +1,8 @@
 package io.raftkv.benchmarks.compare.watch;
 
 import io.raftkv.benchmarks.compare.Case;
+import io.raftkv.benchmarks.compare.ComparisonTarget;
 import io.raftkv.benchmarks.compare.Metric;
-import io.raftkv.benchmarks.compare.Target;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +57,7 @@ record WatchPlan(int rounds, List<Integer> watches, int leases, Duration warmUp,
     }
 
     /** The targets of this project's server. */
-    List<Target> targets() {
+    List<ComparisonTarget> targets() {
         return List.of(
                 target("events, throughput", events(watches.getLast()), Metric.THROUGHPUT, 2),
                 target("events, CPU", events(watches.getLast()), Metric.CPU, 0.5),
@@ -67,7 +67,7 @@ record WatchPlan(int rounds, List<Integer> watches, int leases, Duration warmUp,
                 target("keep-alives, CPU", keepAlives(), Metric.CPU, 0.5));
     }
 
-    private static Target target(String what, Case of, Metric metric, double bound) {
-        return new Target(what, of, metric, ServerKind.ETCD.title(), bound);
+    private static ComparisonTarget target(String what, Case of, Metric metric, double bound) {
+        return new ComparisonTarget(what, of, metric, ServerKind.ETCD.title(), bound);
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * This keeps the log, the disks and the reads busy but changes nothing that the workload could see, so their answers
  * need no check.
  */
-final class Crowd {
+final class BackgroundLoad {
 
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final ByteString KEY = ByteString.copyFromUtf8("crowd");
@@ -35,7 +35,7 @@ final class Crowd {
     /** The current crowd; null if there is none. */
     private @Nullable Visit visit;
 
-    Crowd(Simulation simulation, SimulatedServers servers) {
+    BackgroundLoad(Simulation simulation, SimulatedServers servers) {
         this.simulation = simulation;
         this.servers = servers;
         this.random = simulation.random("crowd");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Knows since when each server has had nothing to excuse it: it has belonged to a majority under one leader, whose servers
  * run, have good links to the leader and right clocks, and keep up with its log. Faults of other servers may be in force.
  */
-final class Calm {
+final class StablePeriod {
 
     /** {@link #look} must be called this often. */
     static final Duration INTERVAL = Duration.ofMillis(100);
@@ -43,7 +43,7 @@ final class Calm {
     private @Nullable Reign reign;
     private long lastIndex;
 
-    Calm(Simulation simulation, SimulatedCluster<?> cluster) {
+    StablePeriod(Simulation simulation, SimulatedCluster<?> cluster) {
         this.simulation = simulation;
         this.cluster = cluster;
     }
@@ -69,12 +69,12 @@ final class Calm {
         }
     }
 
-    /** Since when a server has been calm, in nanoseconds since the start of the run; the present if it is not. */
+    /** Since when a server has been stable, in nanoseconds since the start of the run; the present if it is not. */
     long since(RaftNode<?> server) {
         return since.getOrDefault(server, simulation.now());
     }
 
-    /** Ends the calm of all servers. A fault can come and go between two looks. */
+    /** Ends the stable of all servers. A fault can come and go between two looks. */
     void disturb() {
         since.clear();
     }
@@ -86,9 +86,9 @@ final class Calm {
                 .max(Comparator.comparingLong(RaftNode::term))
                 .map(leader -> new Reign(leader, leader.term(), leader.raft().configuration()))
                 .orElse(null);
-        List<RaftNode<?>> calm = now != null && now.equals(reign) ? calmUnder(now, awake) : List.of();
-        since.keySet().retainAll(calm);
-        calm.forEach(server -> since.putIfAbsent(server, simulation.now()));
+        List<RaftNode<?>> stable = now != null && now.equals(reign) ? calmUnder(now, awake) : List.of();
+        since.keySet().retainAll(stable);
+        stable.forEach(server -> since.putIfAbsent(server, simulation.now()));
         reign = now;
         lastIndex = now == null ? 0 : now.leader().raft().log().lastIndex();
     }
@@ -113,17 +113,17 @@ final class Calm {
 
     private List<RaftNode<?>> calmUnder(Reign lasting, List<RaftNode<?>> awake) {
         long leader = lasting.leader().raft().self();
-        var calm = new HashMap<Long, RaftNode<?>>();
+        var stable = new HashMap<Long, RaftNode<?>>();
         for (RaftNode<?> server : awake) {
             long id = server.raft().self();
             boolean keepsUp =
                     server.raft().leader() == leader && server.status().appliedIndex() >= lastIndex;
             if (keepsUp && lasting.members().contains(id) && (id == leader || areConnected(id, leader))) {
-                calm.put(id, server);
+                stable.put(id, server);
             }
         }
-        return calm.containsKey(leader) && lasting.members().isMajority(calm::containsKey)
-                ? List.copyOf(calm.values())
+        return stable.containsKey(leader) && lasting.members().isMajority(stable::containsKey)
+                ? List.copyOf(stable.values())
                 : List.of();
     }
 

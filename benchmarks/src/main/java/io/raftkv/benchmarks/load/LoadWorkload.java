@@ -14,7 +14,7 @@ import io.raftkv.client.proto.etcdserverpb.TxnResponse;
 import java.util.SplittableRandom;
 
 /** The operations of the clients of a {@link ClosedLoop}, mostly of one key. */
-public enum Workload {
+public enum LoadWorkload {
     /** Only puts. */
     PUT("puts"),
     /** Reads that include all writes acknowledged before. */
@@ -46,7 +46,7 @@ public enum Workload {
 
     private final String title;
 
-    Workload(String title) {
+    LoadWorkload(String title) {
         this.title = title;
     }
 

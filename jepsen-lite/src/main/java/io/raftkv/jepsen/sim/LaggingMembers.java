@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 
 /** Says which members lack entries that their leader has committed, and what each of them waits for. */
-final class Laggards {
+final class LaggingMembers {
 
-    private Laggards() {}
+    private LaggingMembers() {}
 
     /** One sentence for each member that is behind. */
     static List<String> of(SimulatedCluster<?> cluster, long leaderId) {

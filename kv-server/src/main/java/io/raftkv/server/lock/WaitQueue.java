@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * @param store contains the keys
  * @param watches the watches of this member
  */
-public record LockQueue(ReplicatedStore store, Watches watches) {
+public record WaitQueue(ReplicatedStore store, Watches watches) {
 
     private static final ByteString SEPARATOR = ByteString.copyFromUtf8("/");
 

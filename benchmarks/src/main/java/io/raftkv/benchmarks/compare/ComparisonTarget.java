@@ -11,7 +11,7 @@ import java.util.Locale;
  * @param peer the contender whose value ours is divided by; empty to use the value itself
  * @param bound the minimum for throughput, the maximum for all other metrics
  */
-public record Target(String what, Case of, Metric metric, String peer, double bound) {
+public record ComparisonTarget(String what, Case of, Metric metric, String peer, double bound) {
 
     /** Whether a target was reached. */
     public enum Verdict {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param leader at the beginning of the drill
  * @param followers the other voters, at least one
  */
-record DrillGround(Simulation simulation, SimulatedServers servers, long leader, List<Long> followers) {
+record DrillCluster(Simulation simulation, SimulatedServers servers, long leader, List<Long> followers) {
 
     /** Only drills write it. */
     static final String KEY = "drill";
@@ -32,7 +32,7 @@ record DrillGround(Simulation simulation, SimulatedServers servers, long leader,
     private static final int WRITES_AT_ONCE = 10;
 
     /** Empty unless there is one leader, and all its voters run. */
-    static Optional<DrillGround> of(Simulation simulation, SimulatedServers servers) {
+    static Optional<DrillCluster> of(Simulation simulation, SimulatedServers servers) {
         var cluster = servers.cluster();
         if (cluster.leaders().size() != 1) {
             return Optional.empty();
@@ -45,7 +45,7 @@ record DrillGround(Simulation simulation, SimulatedServers servers, long leader,
                         || followers.isEmpty()
                         || !members.voters().stream().allMatch(cluster::isRunning)
                 ? Optional.empty()
-                : Optional.of(new DrillGround(simulation, servers, leader, followers));
+                : Optional.of(new DrillCluster(simulation, servers, leader, followers));
     }
 
     SimulatedCluster<?> cluster() {
@@ -75,7 +75,7 @@ record DrillGround(Simulation simulation, SimulatedServers servers, long leader,
         }
         if (cluster().isRunning(server)) {
             cluster().node(server).persist();
-            simulation.runFor(Calm.INTERVAL);
+            simulation.runFor(StablePeriod.INTERVAL);
         }
     }
 

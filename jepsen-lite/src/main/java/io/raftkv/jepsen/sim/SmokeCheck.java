@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * Asks one server for everything that the store offers, and compares the answers with what they must be. For a time without
  * faults and without other clients.
  */
-final class Checkup {
+final class SmokeCheck {
 
     /** An answer is wrong, whatever has happened before, so asking again does not help. */
     static final class WrongAnswerException extends RuntimeException {
@@ -70,7 +70,7 @@ final class Checkup {
      * @param key is written and deleted, like keys that begin with it; nobody else may use them, and no other checkup
      * @param isThorough whether to include what takes long, such as writing many keys
      */
-    Checkup(Store store, String key, boolean isThorough) {
+    SmokeCheck(Store store, String key, boolean isThorough) {
         this.store = store;
         this.key = key;
         this.isThorough = isThorough;
@@ -99,7 +99,7 @@ final class Checkup {
                 })
                 .thenAccept(this::requireAllEvents)
                 .thenCompose(done -> idle)
-                .thenAccept(Checkup::requireAllResponses)
+                .thenAccept(SmokeCheck::requireAllResponses)
                 .thenCompose(done -> aging.thenCompose(this::requireAged))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(RaftNode.causeOf(failure))));
     }

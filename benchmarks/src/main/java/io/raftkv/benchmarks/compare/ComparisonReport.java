@@ -20,7 +20,8 @@ import java.util.Set;
  * @param concurrencyTitle the name of the concurrency, such as clients
  * @param targets the targets
  */
-public record Report(String name, String heading, String ours, String concurrencyTitle, List<Target> targets) {
+public record ComparisonReport(
+        String name, String heading, String ours, String concurrencyTitle, List<ComparisonTarget> targets) {
 
     private static final Set<Metric> COMPARED = EnumSet.of(Metric.THROUGHPUT, Metric.P50, Metric.P99, Metric.CPU);
 

@@ -6,7 +6,7 @@ import io.raftkv.benchmarks.compare.Leftovers;
 import io.raftkv.benchmarks.compare.ProcessUse;
 import io.raftkv.benchmarks.compare.Surroundings;
 import io.raftkv.benchmarks.load.ClosedLoop;
-import io.raftkv.benchmarks.load.Workload;
+import io.raftkv.benchmarks.load.LoadWorkload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A cluster of servers of one kind, each with its own process and directory. For use by one thread. */
-public final class Servers implements AutoCloseable {
+public final class ComparedServers implements AutoCloseable {
 
     private static final int SIZE = 3;
     private static final int VALUE_BYTES = 256;
@@ -32,7 +32,7 @@ public final class Servers implements AutoCloseable {
     private final List<Integer> ports;
     private final Map<Integer, Process> processes = new HashMap<>();
 
-    private Servers(ServerKind kind, int size, List<String> moreFlags) throws IOException {
+    private ComparedServers(ServerKind kind, int size, List<String> moreFlags) throws IOException {
         this.kind = kind;
         this.size = size;
         this.moreFlags = List.copyOf(moreFlags);
@@ -54,7 +54,7 @@ public final class Servers implements AutoCloseable {
     }
 
     /** Starts three servers, and returns when they accept puts. */
-    public static Servers start(ServerKind kind) throws IOException, InterruptedException {
+    public static ComparedServers start(ServerKind kind) throws IOException, InterruptedException {
         return start(kind, SIZE, List.of());
     }
 
@@ -64,9 +64,9 @@ public final class Servers implements AutoCloseable {
      * @param size the number of servers, at least 1
      * @param moreFlags flags for all servers, in addition to addresses and members
      */
-    public static Servers start(ServerKind kind, int size, List<String> moreFlags)
+    public static ComparedServers start(ServerKind kind, int size, List<String> moreFlags)
             throws IOException, InterruptedException {
-        var servers = new Servers(kind, size, moreFlags);
+        var servers = new ComparedServers(kind, size, moreFlags);
         try {
             for (int i = 0; i < size; i++) {
                 servers.start(i);
@@ -143,7 +143,7 @@ public final class Servers implements AutoCloseable {
     private void awaitPut() throws IOException, InterruptedException {
         try (var client = load(1)) {
             for (int i = 0; i < TRIES; i++) {
-                var tried = client.run(Workload.PUT, size, Duration.ZERO, Duration.ofMillis(100));
+                var tried = client.run(LoadWorkload.PUT, size, Duration.ZERO, Duration.ofMillis(100));
                 if (tried.operations() > 0 && tried.errors() == 0) {
                     return;
                 }

@@ -4,7 +4,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a number of repetitions on the command line, which must be at least 1. */
-public final class AtLeastOnce implements ITypeConverter<Integer> {
+public final class OneOrMore implements ITypeConverter<Integer> {
 
     @Override
     public Integer convert(String text) {

@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * @param member the id of that server
  * @param key is written and deleted; nobody else may use it
  */
-record QuotaCheckup(Store store, long member, String key, RandomGenerator random) {
+record QuotaCheck(Store store, long member, String key, RandomGenerator random) {
     static final int ROOM_BYTES = 2_500;
 
     private static final int VALUE_BYTES = 1_000;
