@@ -74,7 +74,7 @@ final class StablePeriod {
         return since.getOrDefault(server, simulation.now());
     }
 
-    /** Ends the stable of all servers. A fault can come and go between two looks. */
+    /** Ends the stable period of all servers. A fault can come and go between two looks. */
     void disturb() {
         since.clear();
     }
@@ -86,7 +86,7 @@ final class StablePeriod {
                 .max(Comparator.comparingLong(RaftNode::term))
                 .map(leader -> new Reign(leader, leader.term(), leader.raft().configuration()))
                 .orElse(null);
-        List<RaftNode<?>> stable = now != null && now.equals(reign) ? calmUnder(now, awake) : List.of();
+        List<RaftNode<?>> stable = now != null && now.equals(reign) ? stableUnder(now, awake) : List.of();
         since.keySet().retainAll(stable);
         stable.forEach(server -> since.putIfAbsent(server, simulation.now()));
         reign = now;
@@ -111,7 +111,7 @@ final class StablePeriod {
         return awake;
     }
 
-    private List<RaftNode<?>> calmUnder(Reign lasting, List<RaftNode<?>> awake) {
+    private List<RaftNode<?>> stableUnder(Reign lasting, List<RaftNode<?>> awake) {
         long leader = lasting.leader().raft().self();
         var stable = new HashMap<Long, RaftNode<?>>();
         for (RaftNode<?> server : awake) {

@@ -44,6 +44,14 @@ final class RouteMistakes {
                             "if (ForwardingService.DECLINED.equals(verdict)) {",
                             "if (verdict == null || ForwardingService.DECLINED.equals(verdict)) {")),
             Mutant.of(
+                    "a forwarded watch gets only its first response",
+                    keyspaces("none").seconds(4),
+                    3,
+                    ofServer(
+                            "api.route.Relay",
+                            "owesResponse = !hasSingleAnswer && !client.isReady();",
+                            "if (!hasSingleAnswer) { return; }")),
+            Mutant.of(
                     "a request for a keyspace that a machine does not know goes to the first",
                     keyspaces("partition-one"),
                     5,
