@@ -169,7 +169,7 @@ public final class Replica {
         var unused = request.get().whenComplete((done, failure) -> {
             if (failure != null && !(RaftNode.causeOf(failure) instanceof RaftException.Stopped)) {
                 LOG.debug("a request of this member failed, will try again request={}", what, failure);
-                var later = resources.timer().apply(RETRY).thenRun(() -> repeatUntilDone(what, request));
+                var unusedRetry = resources.timer().apply(RETRY).thenRun(() -> repeatUntilDone(what, request));
             }
         });
     }
