@@ -95,6 +95,9 @@
     <raftkv.test.names>false</raftkv.test.names>
     <!-- "none" in a module that is not a program of the archive. -->
     <raftkv.class-path.phase>package</raftkv.class-path.phase>
+    <!-- For the steps of a module whose tests are all slow, which would start a JVM and print that it has found nothing. -->
+    <raftkv.slow.test.phase>none</raftkv.slow.test.phase>
+    <raftkv.slow.it.phase>none</raftkv.slow.it.phase>
     <!-- Runs programs during the build. -->
     <raftkv.java>${java.home}/bin/java</raftkv.java>
   </properties>
@@ -583,6 +586,8 @@
       <properties>
         <raftkv.test.tags>slow</raftkv.test.tags>
         <raftkv.test.names>true</raftkv.test.names>
+        <raftkv.slow.test.phase>test</raftkv.slow.test.phase>
+        <raftkv.slow.it.phase>verify</raftkv.slow.it.phase>
       </properties>
     </profile>
     <profile>
@@ -597,6 +602,8 @@
         <raftkv.test.tags>any() | none()</raftkv.test.tags>
         <raftkv.test.quiet>false</raftkv.test.quiet>
         <raftkv.test.names>true</raftkv.test.names>
+        <raftkv.slow.test.phase>test</raftkv.slow.test.phase>
+        <raftkv.slow.it.phase>verify</raftkv.slow.it.phase>
       </properties>
     </profile>
     <profile>
@@ -610,6 +617,8 @@
         <raftkv.test.tags>any() | none()</raftkv.test.tags>
         <raftkv.test.quiet>false</raftkv.test.quiet>
         <raftkv.test.names>true</raftkv.test.names>
+        <raftkv.slow.test.phase>test</raftkv.slow.test.phase>
+        <raftkv.slow.it.phase>verify</raftkv.slow.it.phase>
       </properties>
     </profile>
     <profile>

@@ -190,6 +190,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default</id>
+            <phase>${raftkv.slow.it.phase}</phase>
+          </execution>
+        </executions>
         <configuration>
           <systemPropertyVariables>
             <!-- On a busy machine, servers take long to start. -->

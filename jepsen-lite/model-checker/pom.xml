@@ -47,6 +47,16 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>${raftkv.slow.test.phase}</phase>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>
