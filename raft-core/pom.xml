@@ -184,7 +184,8 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <!-- With raft-common, which comes with this library, and without the generated classes. -->
-          <sourcepath>src/main/java:common/src/main/java:testkit/src/main/java:course/src/main/java</sourcepath>
+          <sourcepath>src/main/java:common/src/main/java:testkit/src/main/java:course/src/main/java:target/generated-sources/protobuf</sourcepath>
+          <excludePackageNames>*.proto</excludePackageNames>
           <groups>
             <group>
               <title>Embed</title>
