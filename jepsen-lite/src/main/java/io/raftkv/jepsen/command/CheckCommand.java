@@ -14,23 +14,15 @@ import io.raftkv.jepsen.model.UnsuitableEventException;
 import io.raftkv.jepsen.trace.RaftTrace;
 import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code jepsen-lite check}: prints one line for each file, even if another one cannot be read. */
 @Command(
@@ -39,14 +31,8 @@ import picocli.CommandLine.Spec;
                 + " its name, linearizable, not-linearizable or unknown, the number of operations, and the time in"
                 + " milliseconds, separated by tabs. With --format raft-trace, checks the guarantees of Raft on the"
                 + " recording of one cluster, which may be in several files.")
-final class CheckCommand implements Callable<Integer> {
+final class CheckCommand extends Subcommand {
     private static final String RAFT_TRACE = "raft-trace";
-
-    private final PrintWriter out;
-    private final PrintWriter err;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Option(
             names = "--format",
@@ -84,11 +70,6 @@ final class CheckCommand implements Callable<Integer> {
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "Recorded histories, or the files of one recording.")
     private List<String> files = List.of();
 
-    CheckCommand(PrintWriter out, PrintWriter err) {
-        this.out = out;
-        this.err = err;
-    }
-
     @Override
     public Integer call() {
         if (format.equals(RAFT_TRACE)) {
@@ -96,14 +77,14 @@ final class CheckCommand implements Callable<Integer> {
         }
         HistoryFormat knownFormat = HistoryFormat.named(format);
         if (knownFormat == null) {
-            throw unusable("there is no format \"" + format + "\", only " + HistoryFormat.names() + ", " + RAFT_TRACE);
+            throw badUsage("there is no format \"" + format + "\", only " + HistoryFormat.names() + ", " + RAFT_TRACE);
         }
         if (model == null) {
-            throw unusable("--format " + format + " needs --model, one of " + Models.names());
+            throw badUsage("--format " + format + " needs --model, one of " + Models.names());
         }
         Model<?> knownModel = Models.named(model);
         if (knownModel == null) {
-            throw unusable("there is no model \"" + model + "\", only " + Models.names());
+            throw badUsage("there is no model \"" + model + "\", only " + Models.names());
         }
         var checker = new LinearizabilityChecker(knownModel, limits());
         int worst = JepsenLite.GOOD;
@@ -117,7 +98,7 @@ final class CheckCommand implements Callable<Integer> {
 
     private int checkRaftTrace() {
         if (model != null || maxMemory != null) {
-            throw unusable((model != null ? "--model" : "--max-memory") + " does not apply to --format " + RAFT_TRACE);
+            throw badUsage((model != null ? "--model" : "--max-memory") + " does not apply to --format " + RAFT_TRACE);
         }
         long begun = System.nanoTime();
         files = files.stream().distinct().toList();
@@ -130,27 +111,24 @@ final class CheckCommand implements Callable<Integer> {
             }
             return print(trace.check(limits().time()), Duration.ofNanos(System.nanoTime() - begun));
         } catch (IOException | InvalidPathException e) {
-            err.println("jepsen-lite check: " + reason(current, e));
+            err().println("jepsen-lite check: " + SavedRuns.reason(current, e));
         } catch (OutOfMemoryError e) {
             // Uncaught, it would end the JVM with the exit code of a violation.
-            err.println("jepsen-lite check: the recording does not fit in memory; set RAFTKV_JAVA_OPTS=-Xmx4g or more");
+            err().println(
+                            "jepsen-lite check: the recording does not fit in memory; set RAFTKV_JAVA_OPTS=-Xmx4g or more");
         }
         return JepsenLite.UNKNOWN;
     }
 
     private int print(RaftTrace.Result result, Duration time) {
-        out.println(
-                String.join(" ", files) + "\t" + result.conclusion() + "\t" + result.steps() + "\t" + time.toMillis());
+        out().println(String.join(" ", files) + "\t" + result.conclusion() + "\t" + result.steps() + "\t"
+                + time.toMillis());
         result.violation().ifPresent(violation -> {
-            out.println(violation.text());
-            out.println(ExplorerPage.offer(violation.recording(), "Step through it"));
+            out().println(violation.text());
+            out().println(ExplorerPage.offer(violation.recording(), "Step through it"));
         });
-        result.notes().forEach(err::println);
-        return switch (result.conclusion()) {
-            case GOOD -> JepsenLite.GOOD;
-            case VIOLATION -> JepsenLite.VIOLATION;
-            case UNKNOWN -> JepsenLite.UNKNOWN;
-        };
+        result.notes().forEach(err()::println);
+        return JepsenLite.exitCode(result.conclusion());
     }
 
     private int check(String name, HistoryFormat knownFormat, LinearizabilityChecker checker) {
@@ -162,17 +140,17 @@ final class CheckCommand implements Callable<Integer> {
                     ? new Linearizability.Unknown("the history has no operations")
                     : judge(file, checker);
             long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
-            out.println(name + "\t" + VerdictWords.verdict(verdict) + "\t" + operations.size() + "\t" + millis);
+            out().println(name + "\t" + VerdictWords.verdict(verdict) + "\t" + operations.size() + "\t" + millis);
             if (explain && !(verdict instanceof Linearizability.Linearizable)) {
-                err.println(name + ": " + VerdictWords.explanation(verdict));
+                err().println(name + ": " + VerdictWords.explanation(verdict));
             }
             if (operations.stream().noneMatch(operation -> operation.outcome() == EventType.OK)) {
-                err.println(name + ": no operation in this history succeeded, so it proves nothing about the store");
+                err().println(name + ": no operation in this history succeeded, so it proves nothing about the store");
                 return JepsenLite.UNKNOWN;
             }
             return VerdictWords.exitCode(verdict);
         } catch (IOException | InvalidPathException e) {
-            err.println("jepsen-lite check: " + reason(name, e));
+            err().println("jepsen-lite check: " + SavedRuns.reason(name, e));
             return JepsenLite.UNKNOWN;
         }
     }
@@ -199,22 +177,6 @@ final class CheckCommand implements Callable<Integer> {
             limits = limits.time(timeLimit);
         }
         return maxMemory == null ? limits : limits.maxBytes(maxMemory);
-    }
-
-    private ParameterException unusable(String message) {
-        if (spec == null) {
-            throw new IllegalStateException("picocli has not said what this command is");
-        }
-        return new ParameterException(spec.commandLine(), message);
-    }
-
-    private static String reason(String name, Exception e) {
-        return switch (e) {
-            case NoSuchFileException missing -> name + ": there is no such file";
-            case AccessDeniedException denied -> name + ": permission denied";
-            case IOException failed when Files.isDirectory(Path.of(name)) -> name + ": it is a directory, not a file";
-            default -> String.valueOf(e.getMessage());
-        };
     }
 
     /** Reads {@code --max-memory}. */

@@ -6,16 +6,9 @@ import io.raftkv.jepsen.explore.StateSpace;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.playback.RunRecording;
-import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code jepsen-lite explore}: a {@link StateSpace} with its progress on the terminal. */
 @Command(
@@ -29,13 +22,7 @@ import picocli.CommandLine.Spec;
                     + " one search, and the other bounds have their defaults. With snapshots, changes, transfers or"
                     + " leases, it begins after the first election."
         })
-final class ExploreCommand implements Callable<Integer> {
-
-    private final PrintWriter out;
-    private final PrintWriter err;
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class ExploreCommand extends Subcommand {
 
     @Option(names = "--servers", paramLabel = "N", defaultValue = "3", description = "number of servers (default: 3)")
     private int servers;
@@ -43,18 +30,10 @@ final class ExploreCommand implements Callable<Integer> {
     @Option(names = "--terms", paramLabel = "N", defaultValue = "2", description = "highest term (default: 2)")
     private int terms;
 
-    @Option(
-            names = "--commands",
-            paramLabel = "N",
-            defaultValue = "0",
-            description = "commands that clients propose (default: 0)")
+    @Option(names = "--commands", paramLabel = "N", description = "commands that clients propose (default: 0)")
     private int commands;
 
-    @Option(
-            names = "--reads",
-            paramLabel = "N",
-            defaultValue = "0",
-            description = "linearizable reads that clients request (default: 0)")
+    @Option(names = "--reads", paramLabel = "N", description = "linearizable reads that clients request (default: 0)")
     private int reads;
 
     @Option(names = "--crashes", paramLabel = "N", defaultValue = "1", description = "crashes (default: 1)")
@@ -63,21 +42,15 @@ final class ExploreCommand implements Callable<Integer> {
     @Option(
             names = "--slow-disks",
             paramLabel = "N",
-            defaultValue = "0",
             description = "how often a disk delays its writes, which a crash then loses (default: 0)")
     private int slowDisks;
 
-    @Option(
-            names = "--heartbeats",
-            paramLabel = "N",
-            defaultValue = "0",
-            description = "how often a leader sends heartbeats (default: 0)")
+    @Option(names = "--heartbeats", paramLabel = "N", description = "how often a leader sends heartbeats (default: 0)")
     private int heartbeats;
 
     @Option(
             names = "--snapshots",
             paramLabel = "N",
-            defaultValue = "0",
             description =
                     "how often a server compacts its log, after which a follower may need a snapshot (default: 0)")
     private int snapshots;
@@ -85,7 +58,6 @@ final class ExploreCommand implements Callable<Integer> {
     @Option(
             names = "--changes",
             paramLabel = "N",
-            defaultValue = "0",
             description =
                     "membership changes: add, promote or remove a server, replace one, or remove two (default: 0)")
     private int changes;
@@ -93,21 +65,15 @@ final class ExploreCommand implements Callable<Integer> {
     @Option(
             names = "--spares",
             paramLabel = "N",
-            defaultValue = "0",
             description = "how many of the servers are not members until a change adds them (default: 0)")
     private int spares;
 
-    @Option(
-            names = "--transfers",
-            paramLabel = "N",
-            defaultValue = "0",
-            description = "leadership transfers (default: 0)")
+    @Option(names = "--transfers", paramLabel = "N", description = "leadership transfers (default: 0)")
     private int transfers;
 
     @Option(
             names = "--lease-ticks",
             paramLabel = "N",
-            defaultValue = "0",
             description =
                     "serve reads by lease, and let half the time of a lease pass this often (default: 0, no leases)")
     private int leaseTicks;
@@ -115,7 +81,6 @@ final class ExploreCommand implements Callable<Integer> {
     @Option(
             names = "--finally",
             paramLabel = "N",
-            defaultValue = "0",
             description = "from every state within N events, check that a leader, a commit and all answers follow once"
                     + " the faults end (default: 0, no check)")
     private int finallyWithin;
@@ -127,22 +92,19 @@ final class ExploreCommand implements Callable<Integer> {
             description = "end the search after this time (default: 10m)")
     private Duration within = Duration.ZERO;
 
-    ExploreCommand(PrintWriter out, PrintWriter err) {
-        this.out = out;
-        this.err = err;
-    }
-
     @Override
     public Integer call() {
         try {
-            var flags =
-                    Objects.requireNonNull(spec).commandLine().getParseResult().matchedOptions();
+            var flags = command().getParseResult().matchedOptions();
             boolean hasBounds =
                     flags.stream().anyMatch(flag -> !flag.longestName().equals("--within"));
-            return hasBounds ? search(new StateSpace(bounds()), Search.TO_THE_END, within, "") : searchInTurn();
+            return hasBounds
+                    ? search(new StateSpace(validated(this::bounds)), Search.TO_THE_END, within, "")
+                    : searchInTurn();
         } catch (OutOfMemoryError full) {
-            err.println("jepsen-lite explore: the memory is full; lower a bound, or allow more memory, for example with"
-                    + " RAFTKV_JAVA_OPTS=-Xmx8g");
+            err().println(
+                            "jepsen-lite explore: the memory is full; lower a bound, or allow more memory, for example with"
+                                    + " RAFTKV_JAVA_OPTS=-Xmx8g");
             return JepsenLite.UNKNOWN;
         }
     }
@@ -152,7 +114,7 @@ final class ExploreCommand implements Callable<Integer> {
         for (Search search : Search.DEFAULTS) {
             var left = within.minusNanos(System.nanoTime() - start);
             var space = new StateSpace(search.bounds()).lookingAhead();
-            err.println("Searching with " + search.subject());
+            err().println("Searching with " + search.subject());
             if (search(space, search.events(), left, " (" + search.subject() + ")") == JepsenLite.VIOLATION) {
                 return JepsenLite.VIOLATION;
             }
@@ -164,20 +126,20 @@ final class ExploreCommand implements Callable<Integer> {
         var last = new StateSpace.Progress[1];
         var violation = space.search(progress -> {
             last[0] = progress;
-            err.println(describe(progress));
+            err().println(describe(progress));
             return progress.elapsed().compareTo(time) < 0 && progress.steps() < events;
         });
         if (violation.isEmpty()) {
-            out.println("no violation: " + describe(last[0])
+            out().println("no violation: " + describe(last[0])
                     + (last[0].isComplete() ? ", which is all there is within these bounds" : "; there are more")
                     + note);
             return JepsenLite.GOOD;
         }
         var found = violation.get();
-        out.println(found.guarantee() + " is broken: " + found.what());
-        out.println(note.isEmpty() && finallyWithin == 0 ? "The shortest way there:" : "The way there:");
+        out().println(found.guarantee() + " is broken: " + found.what());
+        out().println(note.isEmpty() && finallyWithin == 0 ? "The shortest way there:" : "The way there:");
         for (int i = 0; i < found.way().size(); i++) {
-            out.printf("%4d. %s%n", i + 1, found.way().get(i));
+            out().printf("%4d. %s%n", i + 1, found.way().get(i));
         }
         if (!found.explorerRun().isEmpty()) {
             var heading = new Recording.Heading(
@@ -185,25 +147,22 @@ final class ExploreCommand implements Callable<Integer> {
                     "",
                     found.guarantee() + " is broken: " + found.what(),
                     "");
-            out.println(ExplorerPage.offer(RunRecording.of(heading, found.explorerRun())));
-            out.println("To try other steps, open the explorer (raft-core/bin/explorer), and add this to its address: #"
-                    + found.explorerRun());
+            out().println(ExplorerPage.offer(RunRecording.of(heading, found.explorerRun())));
+            out().println(
+                            "To try other steps, open the explorer (raft-core/bin/explorer), and add this to its address: #"
+                                    + found.explorerRun());
         }
         return JepsenLite.VIOLATION;
     }
 
     private Bounds bounds() {
-        try {
-            return new Bounds(servers, terms, commands, reads, crashes, slowDisks, heartbeats)
-                    .withSnapshots(snapshots)
-                    .withChanges(changes)
-                    .withSpares(spares)
-                    .withTransfers(transfers)
-                    .withLeaseTicks(leaseTicks)
-                    .withFinallyWithin(finallyWithin);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(Objects.requireNonNull(spec).commandLine(), e.getMessage(), e);
-        }
+        return new Bounds(servers, terms, commands, reads, crashes, slowDisks, heartbeats)
+                .withSnapshots(snapshots)
+                .withChanges(changes)
+                .withSpares(spares)
+                .withTransfers(transfers)
+                .withLeaseTicks(leaseTicks)
+                .withFinallyWithin(finallyWithin);
     }
 
     private static String describe(StateSpace.Progress progress) {

@@ -2,6 +2,7 @@ package io.raftkv.jepsen.command;
 
 import io.raftkv.client.ctl.BadUsage;
 import io.raftkv.client.ctl.Commit;
+import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.report.ServeCommand;
 import java.io.PrintStream;
@@ -46,14 +47,14 @@ public final class JepsenLite {
         var output = new PrintWriter(out, true, StandardCharsets.UTF_8);
         var errors = new PrintWriter(err, true, StandardCharsets.UTF_8);
         return new CommandLine(new JepsenLite())
-                .addSubcommand(new ListCommand(output))
-                .addSubcommand(new RunCommand(output, errors))
-                .addSubcommand(new ExploreCommand(output, errors))
-                .addSubcommand(new ReplayCommand(output))
-                .addSubcommand(new ShrinkCommand(output, errors))
-                .addSubcommand(new CheckCommand(output, errors))
+                .addSubcommand(new ListCommand())
+                .addSubcommand(new RunCommand())
+                .addSubcommand(new ExploreCommand())
+                .addSubcommand(new ReplayCommand())
+                .addSubcommand(new ShrinkCommand())
+                .addSubcommand(new CheckCommand())
                 .addSubcommand(new ServeCommand())
-                .addSubcommand(new LessonCommand(output))
+                .addSubcommand(new LessonCommand())
                 .registerConverter(Duration.class, Quantities::duration)
                 .setExpandAtFiles(false)
                 .setOut(output)
@@ -61,6 +62,14 @@ public final class JepsenLite {
                 .setParameterExceptionHandler(JepsenLite::badUsage)
                 .setExecutionExceptionHandler(JepsenLite::failed)
                 .execute(args);
+    }
+
+    static int exitCode(Conclusion conclusion) {
+        return switch (conclusion) {
+            case GOOD -> GOOD;
+            case VIOLATION -> VIOLATION;
+            case UNKNOWN -> UNKNOWN;
+        };
     }
 
     private static int badUsage(ParameterException e, String[] args) {

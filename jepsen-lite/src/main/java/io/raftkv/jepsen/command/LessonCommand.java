@@ -8,20 +8,14 @@ import io.raftkv.jepsen.lesson.show.LessonPage;
 import io.raftkv.jepsen.lesson.show.Transcript;
 import java.io.Console;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code jepsen-lite lesson}: lists the lessons, plays one on the terminal, or writes the page with all of them. */
 @Command(
@@ -29,22 +23,13 @@ import picocli.CommandLine.Spec;
         description = "Teaches the theory of distributed data on simulated servers; without a name, lists the lessons.",
         footerHeading = "%nExample: ",
         footer = "jepsen-lite lesson replication-lag")
-final class LessonCommand implements Callable<Integer> {
-
-    private final PrintWriter out;
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class LessonCommand extends Subcommand {
 
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "the lesson to play, or its number")
     private @Nullable String name;
 
     @Option(names = "--page", paramLabel = "FILE", description = "write a page for a browser, with all lessons")
     private @Nullable Path page;
-
-    LessonCommand(PrintWriter out) {
-        this.out = out;
-    }
 
     @Override
     public Integer call() {
@@ -53,42 +38,38 @@ final class LessonCommand implements Callable<Integer> {
         } else if (name == null) {
             list();
         } else {
-            new Transcript(out::println, Ansi.AUTO, guesses(System.console())).print(Stage.play(lesson(name)));
+            new Transcript(out()::println, Ansi.AUTO, guesses(System.console())).print(Stage.play(lesson(name)));
         }
         return JepsenLite.GOOD;
     }
 
     private void write(Path file) {
         if (name != null) {
-            throw misused("--page writes all lessons, so omit " + name);
+            throw badUsage("--page writes all lessons, so omit " + name);
         }
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null && !Files.isDirectory(directory)) {
-            throw misused("cannot write " + file + ": " + directory + " is not a directory");
+            throw badUsage("cannot write " + file + ": " + directory + " is not a directory");
         }
         try {
             Files.writeString(
                     file, LessonPage.of(Lessons.ALL.stream().map(Stage::play).toList()));
         } catch (IOException e) {
-            throw misused("cannot write " + SavedRuns.reason(file, e));
+            throw badUsage("cannot write " + SavedRuns.reason(file.toString(), e));
         }
-    }
-
-    private ParameterException misused(String message) {
-        return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 
     private void list() {
         int number = 1;
         for (Lesson lesson : Lessons.ALL) {
             var about = lesson.about();
-            out.printf("%d  %-18s %-38s %s%n", number++, about.name(), about.title(), about.chapters());
+            out().printf("%d  %-18s %-38s %s%n", number++, about.name(), about.title(), about.chapters());
         }
-        out.println();
-        out.println("The chapters are those of " + Lesson.BOOK + ".");
-        out.println("To play a lesson: jepsen-lite lesson NAME");
-        out.println("For a page with all lessons: jepsen-lite lesson --page FILE");
-        out.println("For lessons about Raft itself: raft-core/bin/explorer");
+        out().println();
+        out().println("The chapters are those of " + Lesson.BOOK + ".");
+        out().println("To play a lesson: jepsen-lite lesson NAME");
+        out().println("For a page with all lessons: jepsen-lite lesson --page FILE");
+        out().println("For lessons about Raft itself: raft-core/bin/explorer");
     }
 
     private Lesson lesson(String wanted) {
@@ -100,7 +81,7 @@ final class LessonCommand implements Callable<Integer> {
         return Lessons.ALL.stream()
                 .filter(lesson -> lesson.about().name().equals(wanted))
                 .findFirst()
-                .orElseThrow(() -> misused("unknown lesson '" + wanted + "', expected one of "
+                .orElseThrow(() -> badUsage("unknown lesson '" + wanted + "', expected one of "
                         + Lessons.ALL.stream()
                                 .map(lesson -> lesson.about().name())
                                 .collect(Collectors.joining(", "))));
@@ -112,7 +93,7 @@ final class LessonCommand implements Callable<Integer> {
             return Guesses.NONE;
         }
         return prompt -> {
-            out.flush();
+            out().flush();
             String typed = console.readLine("%s", prompt);
             return typed == null ? "" : typed.strip();
         };

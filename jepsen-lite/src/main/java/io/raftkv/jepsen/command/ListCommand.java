@@ -5,45 +5,37 @@ import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.workload.Workloads;
-import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /** {@code jepsen-lite list}: prints the workloads and the faults. */
 @Command(name = "list", description = "Lists workloads, nemeses and models.")
-final class ListCommand implements Callable<Integer> {
-
-    private final PrintWriter out;
-
-    ListCommand(PrintWriter out) {
-        this.out = out;
-    }
+final class ListCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        out.println("Workloads:");
+        out().println("Workloads:");
         Workloads.all().forEach(workload -> print(workload.name(), workload.description()));
-        out.println();
-        out.println("Nemeses (join several with +):");
+        out().println();
+        out().println("Nemeses (join several with +):");
         print("none", "no faults");
         Nemeses.all().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
-        out.println();
-        out.println("Further nemeses for the workload keyspaces:");
+        out().println();
+        out().println("Further nemeses for the workload keyspaces:");
         Nemeses.ofKeyspaces().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
-        out.println();
-        out.println("Further nemeses for --world process:");
+        out().println();
+        out().println("Further nemeses for --world process:");
         Nemeses.ofProcesses().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
-        out.println();
-        out.println("Workloads for programs (--node):");
+        out().println();
+        out().println("Workloads for programs (--node):");
         NodeWorkloads.descriptions().forEach(this::print);
-        out.println();
-        out.println("Nemeses for programs: " + String.join(", ", NodeWorld.nemeses()));
-        out.println();
-        out.println("Models of check: " + Models.names());
+        out().println();
+        out().println("Nemeses for programs: " + String.join(", ", NodeWorld.nemeses()));
+        out().println();
+        out().println("Models of check: " + Models.names());
         return JepsenLite.GOOD;
     }
 
     private void print(String name, String description) {
-        out.printf("  %-18s %s%n", name, description);
+        out().printf("  %-18s %s%n", name, description);
     }
 }

@@ -21,11 +21,7 @@ record Outcome(TestResult result) {
     }
 
     int exitCode() {
-        return switch (result.conclusion()) {
-            case GOOD -> JepsenLite.GOOD;
-            case VIOLATION -> JepsenLite.VIOLATION;
-            case UNKNOWN -> JepsenLite.UNKNOWN;
-        };
+        return JepsenLite.exitCode(result.conclusion());
     }
 
     /** One line with the result and the real time that the run took. */

@@ -7,14 +7,9 @@ import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
-import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code jepsen-lite replay}: repeats a saved run and checks that the same happens. */
 @Command(
@@ -22,47 +17,35 @@ import picocli.CommandLine.Spec;
         description = "Repeats a saved run: the same events in the same order, unless the code has changed.",
         footerHeading = "%nExample: ",
         footer = "jepsen-lite replay report/run.json")
-final class ReplayCommand implements Callable<Integer> {
-
-    private final PrintWriter out;
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class ReplayCommand extends Subcommand {
 
     @Parameters(paramLabel = "FILE", description = "the run.json written by run --report or shrink")
-    private @Nullable Path file;
-
-    ReplayCommand(PrintWriter out) {
-        this.out = out;
-    }
+    private Path file = Path.of("");
 
     @Override
     public Integer call() {
-        if (spec == null || file == null) {
-            throw new IllegalStateException("picocli sets them");
-        }
-        SavedRun saved = SavedRuns.read(file, spec.commandLine());
+        SavedRun saved = SavedRuns.read(file, command());
         long begin = System.nanoTime();
         ReplayableWorld world = saved.plan().spec().program() == null
                 ? SimulatedWorld.of(saved.plan(), Build.CORRECT)
-                : NodeWorld.of(out::println).open(saved.plan(), () -> false);
+                : NodeWorld.of(out()::println).open(saved.plan(), () -> false);
         TestResult result = Runner.run(world);
         var now = new Outcome(result);
-        now.printSummary(out, (System.nanoTime() - begin) / 1e9);
-        out.println(
-                saved.hasHistory(result.history())
-                        ? "history: the same, event by event (" + saved.events() + " events)"
-                        : "history: different from the saved one (" + saved.events() + " events then, "
-                                + result.history().events().size() + " now): "
-                                + world.whyHistoriesDiffer());
+        now.printSummary(out(), (System.nanoTime() - begin) / 1e9);
+        out().println(
+                        saved.hasHistory(result.history())
+                                ? "history: the same, event by event (" + saved.events() + " events)"
+                                : "history: different from the saved one (" + saved.events() + " events then, "
+                                        + result.history().events().size() + " now): "
+                                        + world.whyHistoriesDiffer());
         var then = new Outcome(
                 new TestResult(saved.plan().spec(), saved.plan().schedule(), result.history(), saved.findings()));
-        out.println(
-                then.word().equals(now.word())
-                        ? "verdict: the same (" + now.word() + ")"
-                        : "verdict: " + then.word() + " then, " + now.word() + " now");
+        out().println(
+                        then.word().equals(now.word())
+                                ? "verdict: the same (" + now.word() + ")"
+                                : "verdict: " + then.word() + " then, " + now.word() + " now");
         if (!result.isGood()) {
-            now.explain(out);
+            now.explain(out());
         }
         return now.exitCode();
     }

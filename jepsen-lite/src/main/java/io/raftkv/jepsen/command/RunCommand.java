@@ -17,22 +17,16 @@ import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
 import io.raftkv.jepsen.workload.Workloads;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code jepsen-lite run}: runs one test for each seed until all are done or one fails. */
 @Command(
@@ -50,7 +44,7 @@ import picocli.CommandLine.Spec;
             "  jepsen-lite run --node ./my-node --workload lin-kv --within 10m",
             "  jepsen-lite test -w broadcast --bin ./my-node --node-count 5 --time-limit 20 --nemesis partition"
         })
-final class RunCommand implements Callable<Integer> {
+final class RunCommand extends Subcommand {
 
     private static final String SIMULATION = SavedRun.SIMULATION;
     private static final String PROCESSES = "process";
@@ -72,12 +66,6 @@ final class RunCommand implements Callable<Integer> {
 
     /** They only restrict a search. */
     private static final List<String> NARROWING = List.of("--world", "--workload", "--nemesis");
-
-    private final PrintWriter out;
-    private final PrintWriter err;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Option(
             names = "--world",
@@ -121,11 +109,6 @@ final class RunCommand implements Callable<Integer> {
     @Mixin
     private final NodeFlags nodeFlags = new NodeFlags();
 
-    RunCommand(PrintWriter out, PrintWriter err) {
-        this.out = out;
-        this.err = err;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!world.equals(SIMULATION) && !world.equals(PROCESSES)) {
@@ -162,10 +145,10 @@ final class RunCommand implements Callable<Integer> {
             long begin = System.nanoTime();
             World where = worlds.apply(Plan.of(test, flags.scheduleOf(test)));
             TestResult result = files.run(where);
-            new Outcome(result).printSummary(out, (System.nanoTime() - begin) / 1e9);
+            new Outcome(result).printSummary(out(), (System.nanoTime() - begin) / 1e9);
             if (run == runs && result.isGood() && test.program() != null) {
                 result.findings()
-                        .forEach(finding -> out.println("good: " + finding.check() + ": "
+                        .forEach(finding -> out().println("good: " + finding.check() + ": "
                                 + finding.verdict().explanation()));
             }
             if (run == runs || !result.isGood()) {
@@ -179,7 +162,7 @@ final class RunCommand implements Callable<Integer> {
         try {
             program = nodeFlags.program(command().getParseResult().originalArgs());
         } catch (IllegalArgumentException wrong) {
-            throw badUsage(wrong.getMessage());
+            throw badUsage(String.valueOf(wrong.getMessage()));
         }
         for (String flag : program == null ? NodeFlags.NEED_A_PROGRAM : List.of("--world")) {
             if (isGiven(flag)) {
@@ -204,10 +187,10 @@ final class RunCommand implements Callable<Integer> {
         try {
             NodeWorld.check(Plan.of(first, flags.scheduleOf(first)));
         } catch (IllegalArgumentException wrong) {
-            throw badUsage(wrong.getMessage());
+            throw badUsage(String.valueOf(wrong.getMessage()));
         }
         return within == null
-                ? runEach(first, plan -> NodeWorld.of(err::println).open(plan, () -> false))
+                ? runEach(first, plan -> NodeWorld.of(err()::println).open(plan, () -> false))
                 : new SearchRun(reportOfRun(), first.seed(), within)
                         .searchPrograms(new NodeDraw(first, flags.drawnParts()));
     }
@@ -227,12 +210,7 @@ final class RunCommand implements Callable<Integer> {
             throw badUsage("--endpoints allows one test, because each test needs a new store; omit --within");
         }
         String workload = isGiven("--workload") ? flags.workload() : null;
-        Draw draw;
-        try {
-            draw = new Draw(workload, flags.nemesis());
-        } catch (IllegalArgumentException wrong) {
-            throw badUsage(wrong.getMessage());
-        }
+        Draw draw = validated(() -> new Draw(workload, flags.nemesis()));
         var run = new SearchRun(reportOfRun(), flags.seed(), time);
         ProcessOptions options = processOptions();
         if (world.equals(PROCESSES)) {
@@ -247,15 +225,11 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private ProcessOptions processOptions() {
-        try {
-            return processFlags.options(reportOfRun().logs());
-        } catch (IllegalArgumentException wrong) {
-            throw badUsage(wrong.getMessage());
-        }
+        return validated(() -> processFlags.options(reportOfRun().logs()));
     }
 
     private RunReport reportOfRun() {
-        return new RunReport(out, err, flags.schedule(), processFlags.text(), report, nodeFlags.printsLogs());
+        return new RunReport(out(), err(), flags.schedule(), processFlags.text(), report, nodeFlags.printsLogs());
     }
 
     /** Checks that the report can be written, before a run that may take long. */
@@ -272,22 +246,11 @@ final class RunCommand implements Callable<Integer> {
 
     private World worldOf(Plan plan) {
         Consumer<String> progress = line -> {
-            err.println("seed " + plan.spec().seed() + ": " + line);
-            err.flush();
+            err().println("seed " + plan.spec().seed() + ": " + line);
+            err().flush();
         };
         return world.equals(SIMULATION)
                 ? SimulatedWorld.of(plan, Build.CORRECT)
                 : ProcessWorld.of(plan, processOptions(), progress, false);
-    }
-
-    private ParameterException badUsage(@Nullable String message) {
-        return new ParameterException(command(), String.valueOf(message));
-    }
-
-    private CommandLine command() {
-        if (spec == null) {
-            throw new IllegalStateException("picocli sets it");
-        }
-        return spec.commandLine();
     }
 }

@@ -22,7 +22,7 @@ final class SavedRuns {
         try {
             saved = RunFile.read(file);
         } catch (IOException e) {
-            throw new ParameterException(command, reason(file, e), e);
+            throw new ParameterException(command, reason(file.toString(), e), e);
         }
         if (!saved.isRepeatable()) {
             throw new ParameterException(
@@ -42,11 +42,11 @@ final class SavedRuns {
     }
 
     /** Describes a failure with the name of the file. */
-    static String reason(Path file, IOException e) {
+    static String reason(String file, Exception e) {
         return switch (e) {
             case NoSuchFileException missing -> file + ": there is no such file";
             case AccessDeniedException denied -> file + ": permission denied";
-            case IOException failed when Files.isDirectory(file) -> file + ": it is a directory, not a file";
+            case IOException failed when Files.isDirectory(Path.of(file)) -> file + ": it is a directory, not a file";
             default -> String.valueOf(e.getMessage());
         };
     }

@@ -13,16 +13,12 @@ import io.raftkv.jepsen.shrink.Shrunk;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code jepsen-lite shrink}: finds the smallest run that fails in the same way as a saved one. */
 @Command(
@@ -32,18 +28,12 @@ import picocli.CommandLine.Spec;
                         + " less time.",
         footerHeading = "%nExample: ",
         footer = "jepsen-lite shrink report/run.json --within 5m")
-final class ShrinkCommand implements Callable<Integer> {
+final class ShrinkCommand extends Subcommand {
 
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(2);
 
-    private final PrintWriter out;
-    private final PrintWriter err;
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
     @Parameters(paramLabel = "FILE", description = "the run.json of a run that failed")
-    private @Nullable Path file;
+    private Path file = Path.of("");
 
     @Option(
             names = "--within",
@@ -65,36 +55,28 @@ final class ShrinkCommand implements Callable<Integer> {
     private @Nullable NodeResult ofLatest;
     private @Nullable NodeResult ofSmallest;
 
-    ShrinkCommand(PrintWriter out, PrintWriter err) {
-        this.out = out;
-        this.err = err;
-    }
-
     @Override
     public Integer call() throws IOException {
-        if (spec == null || file == null) {
-            throw new IllegalStateException("picocli sets them");
-        }
-        SavedRun saved = SavedRuns.read(file, spec.commandLine());
+        SavedRun saved = SavedRuns.read(file, command());
         TestResult failed = run(saved.plan());
         if (!failed.isViolated()) {
             var outcome = new Outcome(failed);
-            out.println("nothing to shrink: this run breaks no promise with the current code, its verdict is "
+            out().println("nothing to shrink: this run breaks no promise with the current code, its verdict is "
                     + outcome.word());
             return outcome.exitCode();
         }
         var shrinker = new Shrinker(saved.plan(), failed, this::run, within, System::nanoTime, this::progress);
-        out.println("before: " + Shrunk.sizeOf(saved.plan(), failed));
-        out.println("fails: " + shrinker.failure());
+        out().println("before: " + Shrunk.sizeOf(saved.plan(), failed));
+        out().println("fails: " + shrinker.failure());
         Shrunk shrunk = shrinker.shrink();
-        out.println("after: " + shrunk.size() + "; " + shrunk.runs() + " runs in "
+        out().println("after: " + shrunk.size() + "; " + shrunk.runs() + " runs in "
                 + shrunk.elapsed().toMillis() / 1e3 + " s" + ending(shrunk));
         if (shrunk.hasNoOperations()) {
-            out.println(
-                    "no client operation is needed: what the servers do by themselves (elect leaders, replicate, start again)"
-                            + " and the faults below are enough");
+            out().println(
+                            "no client operation is needed: what the servers do by themselves (elect leaders, replicate, start again)"
+                                    + " and the faults below are enough");
         }
-        new Outcome(shrunk.result()).explain(out);
+        new Outcome(shrunk.result()).explain(out());
         write(saved.world(), shrunk, report == null ? file.resolveSibling("shrunk") : report);
         return JepsenLite.VIOLATION;
     }
@@ -105,7 +87,7 @@ final class ShrinkCommand implements Callable<Integer> {
         }
         var latest = programs.run(plan);
         if (ofLatest == null) {
-            out.println("timing: " + latest.timing());
+            out().println("timing: " + latest.timing());
             programs = latest.timing() == Timing.IN_STEP ? programs.hurrying() : programs;
             ofSmallest = latest;
         }
@@ -117,7 +99,7 @@ final class ShrinkCommand implements Callable<Integer> {
         ofSmallest = ofLatest;
         if (smaller.elapsed().minus(lastLine).compareTo(BETWEEN_LINES) >= 0) {
             lastLine = smaller.elapsed();
-            err.printf("%4d s, %d runs: %s%n", lastLine.toSeconds(), smaller.runs(), smaller.size());
+            err().printf("%4d s, %d runs: %s%n", lastLine.toSeconds(), smaller.runs(), smaller.size());
         }
     }
 
@@ -133,7 +115,7 @@ final class ShrinkCommand implements Callable<Integer> {
         var smallest = SavedRun.of(world, shrunk.plan(), shrunk.result());
         Retelling retelling = ofSmallest == null ? SimulatedWorld.retelling(shrunk.plan(), Build.CORRECT) : ofSmallest;
         Path page = RunDirectory.write(smallest, shrunk.result(), again, retelling, directory);
-        out.println("replay: " + again);
-        err.println("report: " + page);
+        out().println("replay: " + again);
+        err().println("report: " + page);
     }
 }

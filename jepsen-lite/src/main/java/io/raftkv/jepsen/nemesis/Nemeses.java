@@ -26,6 +26,8 @@ public final class Nemeses {
     public static final String FLAPPING_PRIMARIES = FlappingPrimaries.NAME;
 
     private static final Fault HEAL_NETWORK = new Fault.HealNetwork();
+    private static final Fault RESTART = new Fault.Restart(Target.Group.ALL);
+    private static final List<Fault> HEAL_DISKS = List.of(new Fault.HealDisk(Target.Group.ALL), RESTART);
     private static final long MILLION = 1_000_000;
 
     /** The number of clients among which a fault chooses. */
@@ -94,13 +96,11 @@ public final class Nemeses {
             new Strikes(
                     "kill-all",
                     "all servers are killed and restarted later",
-                    (random, victims) ->
-                            Episode.of(new Fault.Kill(Target.Group.ALL), new Fault.Restart(Target.Group.ALL))),
+                    (random, victims) -> Episode.of(new Fault.Kill(Target.Group.ALL), RESTART)),
             new Strikes(
                     "power-loss-all",
                     "all servers lose power at once",
-                    (random, victims) ->
-                            Episode.of(new Fault.PowerLoss(Target.Group.ALL), new Fault.Restart(Target.Group.ALL))),
+                    (random, victims) -> Episode.of(new Fault.PowerLoss(Target.Group.ALL), RESTART)),
             clocks(
                     "clock-jump",
                     "a clock jumps by milliseconds or up to an hour",
@@ -271,9 +271,7 @@ public final class Nemeses {
         return new Strikes(
                 name,
                 description,
-                (random, victims) -> new Episode(
-                        List.of(fault.apply(random, victims.oneOrLeaders())),
-                        List.of(new Fault.HealDisk(Target.Group.ALL), new Fault.Restart(Target.Group.ALL))));
+                (random, victims) -> new Episode(List.of(fault.apply(random, victims.oneOrLeaders())), HEAL_DISKS));
     }
 
     private static Nemesis badClients(Fault.BadClients.Kind kind, String description) {
@@ -332,8 +330,7 @@ public final class Nemeses {
     }
 
     private static Episode restart(RandomGenerator random, Victims victims) {
-        return new Episode(
-                List.of(new Fault.Kill(victims.oneOrLeaders()), new Fault.Restart(Target.Group.ALL)), List.of());
+        return new Episode(List.of(new Fault.Kill(victims.oneOrLeaders()), RESTART), List.of());
     }
 
     private static Episode rollingRestart(RandomGenerator random, Victims victims) {
@@ -347,8 +344,7 @@ public final class Nemeses {
 
     private static Episode lostWrites(RandomGenerator random, Victims victims) {
         return new Episode(
-                List.of(new Fault.DiskLie(Target.Group.ALL), new Fault.PowerLoss(Target.Group.ALL)),
-                List.of(new Fault.HealDisk(Target.Group.ALL), new Fault.Restart(Target.Group.ALL)));
+                List.of(new Fault.DiskLie(Target.Group.ALL), new Fault.PowerLoss(Target.Group.ALL)), HEAL_DISKS);
     }
 
     /** Chooses a file that a server reads at its start. Most often it is a log, which holds most of the data. */
@@ -357,7 +353,7 @@ public final class Nemeses {
         String path = DAMAGED_PATHS.get(random.nextInt(DAMAGED_PATHS.size()));
         return new Episode(
                 List.of(new Fault.Kill(server), new Fault.DiskCorrupt(server, path)),
-                List.of(new Fault.Restart(Target.Group.ALL), new Fault.Rebuild(Target.Group.ALL)));
+                List.of(RESTART, new Fault.Rebuild(Target.Group.ALL)));
     }
 
     private static Episode snapshotNow(RandomGenerator random, Victims victims) {
@@ -366,7 +362,7 @@ public final class Nemeses {
                         new Fault.Kill(victims.oneOrLeaders()),
                         new Fault.SnapshotNow(Target.Group.ALL),
                         new Fault.SnapshotNow(Target.Group.ALL)),
-                List.of(new Fault.Restart(Target.Group.ALL)));
+                List.of(RESTART));
     }
 
     /** Chooses the links of one client or of all, in one or both directions. */

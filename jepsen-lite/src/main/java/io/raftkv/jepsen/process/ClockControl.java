@@ -7,7 +7,9 @@ import java.util.Map;
 interface ClockControl {
 
     /** The environment variables with which a server must be started; called just before each start. */
-    Map<String, String> environment(ServerLocation server);
+    default Map<String, String> environment(ServerLocation server) {
+        return Map.of();
+    }
 
     /** Called when the process of a server has just been started, with a correct clock. */
     void started(ServerLocation server);
@@ -27,7 +29,9 @@ interface ClockControl {
      * Describes what a clock really does now, for the report. Empty if the clock is correct, or does exactly what the
      * faults say.
      */
-    String reading(ServerLocation server);
+    default String reading(ServerLocation server) {
+        return "";
+    }
 
     /** Why clocks cannot be set; empty if they can. */
     String objection();

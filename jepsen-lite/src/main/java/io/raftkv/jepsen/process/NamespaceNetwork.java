@@ -115,11 +115,6 @@ final class NamespaceNetwork implements ProcessNetwork {
     }
 
     @Override
-    public List<String> jvmFlags(ServerLocation server) {
-        return List.of();
-    }
-
-    @Override
     public void cut(Set<Link> links) {
         for (ServerLocation server : servers) {
             var unheard = links.stream()
@@ -155,11 +150,6 @@ final class NamespaceNetwork implements ProcessNetwork {
     @Override
     public String objectionToClientFaults() {
         return "all clients come from one address: use --network proxy";
-    }
-
-    @Override
-    public String objectionToCuts() {
-        return "";
     }
 
     @Override

@@ -24,10 +24,14 @@ interface ProcessNetwork extends AutoCloseable {
     InetSocketAddress testerAddress(ServerLocation server);
 
     /** Words before the command that starts a server; may be empty. */
-    List<String> commandPrefix(ServerLocation server);
+    default List<String> commandPrefix(ServerLocation server) {
+        return List.of();
+    }
 
     /** JVM flags with which a server finds the others; may be empty. */
-    List<String> jvmFlags(ServerLocation server);
+    default List<String> jvmFlags(ServerLocation server) {
+        return List.of();
+    }
 
     /** Cuts exactly these links and restores all others. */
     void cut(Set<Link> links);
@@ -39,10 +43,14 @@ interface ProcessNetwork extends AutoCloseable {
     void setClientFaults(List<Fault.ClientLinks> faults);
 
     /** The reason why links of clients cannot be made bad; empty if they can. */
-    String objectionToClientFaults();
+    default String objectionToClientFaults() {
+        return "";
+    }
 
     /** The reason why links cannot be cut; empty if they can. */
-    String objectionToCuts();
+    default String objectionToCuts() {
+        return "";
+    }
 
     /** The reason why links cannot have these {@code conditions}; empty if they can. */
     String objection(LinkConditions conditions);

@@ -140,11 +140,6 @@ final class ProxyNetwork implements ProcessNetwork {
     }
 
     @Override
-    public List<String> commandPrefix(ServerLocation server) {
-        return List.of();
-    }
-
-    @Override
     public List<String> jvmFlags(ServerLocation server) {
         return List.of("-Djdk.net.hosts.file=" + hosts(server));
     }
@@ -208,11 +203,6 @@ final class ProxyNetwork implements ProcessNetwork {
                     .withLoss(loss));
             wire.mend();
         }
-    }
-
-    @Override
-    public String objectionToClientFaults() {
-        return "";
     }
 
     @Override

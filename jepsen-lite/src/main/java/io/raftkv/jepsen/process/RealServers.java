@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -250,11 +251,9 @@ final class RealServers implements Cluster, AutoCloseable {
 
     private String initialCluster(List<ServerLocation> members) {
         return "--initial-cluster="
-                + String.join(
-                        ",",
-                        members.stream()
-                                .map(member -> member.name() + "=" + network.peerUrl(member))
-                                .toList());
+                + members.stream()
+                        .map(member -> member.name() + "=" + network.peerUrl(member))
+                        .collect(Collectors.joining(","));
     }
 
     private void start(ServerLocation place, List<String> membership) {
@@ -275,11 +274,7 @@ final class RealServers implements Cluster, AutoCloseable {
         if (options.logs() != null && options.program() instanceof Program.RaftKv) {
             command.add("--trace-file=" + ServerTraces.of(place.log().resolveSibling(""), place.name()));
         }
-        try {
-            Files.createDirectories(place.directory());
-        } catch (IOException e) {
-            throw new HarnessException("cannot make " + place.directory() + ": " + e, e);
-        }
+        place.createDirectory();
         incarnations.merge(place.id(), 1, Integer::sum);
         running.put(place.id(), TestedProcess.start(command, clocks.environment(place), place.log()));
         clocks.started(place);

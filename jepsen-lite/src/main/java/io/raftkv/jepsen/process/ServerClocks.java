@@ -7,7 +7,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.Map;
 
 /**
  * Sets the clocks of servers that were started with {@code --enable-fault-injection}, with a request to each server.
@@ -20,11 +19,6 @@ record ServerClocks(Program program, ProcessNetwork network, HttpClient http) im
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final int OK = 200;
-
-    @Override
-    public Map<String, String> environment(ServerLocation server) {
-        return Map.of();
-    }
 
     @Override
     public void started(ServerLocation server) {
@@ -44,11 +38,6 @@ record ServerClocks(Program program, ProcessNetwork network, HttpClient http) im
     @Override
     public boolean heal(ServerLocation server) {
         return ask(server, "heal");
-    }
-
-    @Override
-    public String reading(ServerLocation server) {
-        return "";
     }
 
     @Override

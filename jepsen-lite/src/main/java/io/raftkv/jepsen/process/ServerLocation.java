@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import io.raftkv.client.Endpoint;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +43,14 @@ record ServerLocation(long id, String host, int clientPort, int peerPort, Path d
 
     String name() {
         return "n" + id;
+    }
+
+    void createDirectory() {
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw new HarnessException("cannot make " + directory + ": " + e, e);
+        }
     }
 
     Path data() {

@@ -61,11 +61,7 @@ final class SmallDisks {
      */
     static SmallDisks make(List<ServerLocation> places, TempDirectory temp) {
         for (ServerLocation place : places) {
-            try {
-                Files.createDirectories(place.directory());
-            } catch (IOException e) {
-                throw new HarnessException("cannot make " + place.directory() + ": " + e, e);
-            }
+            place.createDirectory();
             Shell.run("mount", "-t", KIND, "-o", "mode=0700,size=" + SIZE_BYTES, NAME, path(place));
             temp.atEnd(() -> Shell.run("umount", path(place)));
         }

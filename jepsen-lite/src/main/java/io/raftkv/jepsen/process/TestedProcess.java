@@ -7,15 +7,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The process of a server, running or ended. */
-final class TestedProcess {
+record TestedProcess(Process process) {
 
     private static final int SECONDS_TO_END = 10;
-
-    private final Process process;
-
-    private TestedProcess(Process process) {
-        this.process = process;
-    }
 
     /**
      * Starts the process without waiting for it.

@@ -93,7 +93,7 @@ public final class HtmlReport {
         Conclusion verdict = input.verdict();
         html.open("header");
         html.open("p", "class", "verdict " + verdict, "id", "verdict")
-                .element("span", Verdicts.symbol(verdict), "class", "symbol", "aria-hidden", "true")
+                .element("span", Outcomes.symbol(verdict), "class", "symbol", "aria-hidden", "true")
                 .element("strong", verdict.toString())
                 .element("span", verdictInWords(), "class", "reason")
                 .close();
@@ -185,7 +185,7 @@ public final class HtmlReport {
         for (Finding finding : worstFirst()) {
             html.open("article", "class", "finding " + finding.conclusion());
             html.open("h3")
-                    .element("span", Verdicts.symbol(finding.conclusion()), "class", "symbol", "aria-hidden", "true")
+                    .element("span", Outcomes.symbol(finding.conclusion()), "class", "symbol", "aria-hidden", "true")
                     .text(" " + finding.conclusion() + ": " + finding.checker())
                     .close();
             html.element("p", finding.headline(), "class", "headline");
@@ -360,7 +360,7 @@ public final class HtmlReport {
                     .element("summary", name + ": the end of its standard error")
                     .element("pre", end, "tabindex", "0", "class", "diagram")
                     .open("p")
-                    .element("a", "More in logs/" + name + ".log", "href", Links.encoded("logs/" + name + ".log"))
+                    .element("a", "More in logs/" + name + ".log", "href", Pages.link("logs/" + name + ".log"))
                     .close()
                     .close();
         });

@@ -1,11 +1,21 @@
 package io.raftkv.jepsen.report;
 
+import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.history.EventType;
 
-/** The appearance of outcomes, which never differs by colour alone. */
+/** The appearance of outcomes and verdicts, which never differs by colour alone. */
 final class Outcomes {
 
     private Outcomes() {}
+
+    /** The symbol of a verdict, whose colour comes from the style with its name. */
+    static String symbol(Conclusion conclusion) {
+        return switch (conclusion) {
+            case GOOD -> "✔";
+            case VIOLATION -> "✘";
+            case UNKNOWN -> "?";
+        };
+    }
 
     static String symbol(EventType outcome) {
         return switch (outcome) {

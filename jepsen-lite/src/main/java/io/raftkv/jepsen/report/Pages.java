@@ -4,6 +4,8 @@ import io.raftkv.jepsen.checker.Conclusion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +69,16 @@ final class Pages {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A relative path, with all special characters of URLs escaped. */
+    static String link(String path) {
+        try {
+            // The dot prevents a colon in the first name from looking like a scheme.
+            return new URI(null, null, "./" + path, null).toASCIIString();
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(path, e);
         }
     }
 }

@@ -78,11 +78,11 @@ public final class ReportIndex {
             html.open("tr");
             html.element(
                     "td",
-                    Verdicts.symbol(entry.verdict()) + " " + entry.verdict(),
+                    Outcomes.symbol(entry.verdict()) + " " + entry.verdict(),
                     "class",
                     entry.verdict().toString());
             html.open("th", "scope", "row")
-                    .element("a", entry.title(), "href", Links.encoded(entry.path()))
+                    .element("a", entry.title(), "href", Pages.link(entry.path()))
                     .close();
             html.element("td", entry.path().substring(0, entry.path().length() - PAGE.length() - 1), "class", "code");
             html.element("td", entry.written().toString().replaceFirst("\\.\\d+Z", "Z"), "class", "number");

@@ -1,11 +1,13 @@
 package io.raftkv.jepsen.sim;
 
 import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Target;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Optional;
 
 /**
  * Keeps damage to disks within the limit that the cluster can repair: at most a minority of the voters may have lost
@@ -22,20 +24,23 @@ final class AffordableDamage {
      */
     static boolean isAffordable(SimulatedCluster<?> cluster, Fault fault) {
         return switch (fault) {
-            case Fault.DiskCorrupt(var target, var path) -> on(cluster, target);
+            case Fault.DiskCorrupt(var target, var path) ->
+                settledMembers(cluster)
+                        .filter(members -> isMinority(cluster, target, members))
+                        .isPresent();
             case Fault.Members members -> cluster.ids().stream().noneMatch(cluster::isDamaged);
             default -> true;
         };
     }
 
-    private static boolean on(SimulatedCluster<?> cluster, Target target) {
+    /** The members according to the latest leader; empty if there is none, or if they are changing. */
+    static Optional<Configuration> settledMembers(SimulatedCluster<?> cluster) {
         return cluster.leaders().stream()
                 .map(leader -> cluster.node(leader).status())
-                .max(Comparator.comparingLong(status -> status.term()))
+                .max(Comparator.comparingLong(RaftStatus::term))
                 .filter(status -> status.configurationIsCommitted()
                         && !status.configuration().isJoint())
-                .map(status -> isMinority(cluster, target, status.configuration()))
-                .orElse(false);
+                .map(RaftStatus::configuration);
     }
 
     private static boolean isMinority(SimulatedCluster<?> cluster, Target target, Configuration members) {

@@ -1,8 +1,8 @@
 package io.raftkv.jepsen.sim;
 
-import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
+import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.sim.Simulation;
@@ -22,11 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class BackgroundLoad {
 
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final ByteString KEY = ByteString.copyFromUtf8("crowd");
-    private static final RangeRequest READ =
-            RangeRequest.newBuilder().setKey(KEY).build();
-    private static final DeleteRangeRequest DELETE =
-            DeleteRangeRequest.newBuilder().setKey(KEY).build();
+    private static final RangeRequest READ = Etcd.get("crowd");
+    private static final DeleteRangeRequest DELETE = Etcd.delete("crowd");
 
     private final Simulation simulation;
     private final SimulatedServers servers;

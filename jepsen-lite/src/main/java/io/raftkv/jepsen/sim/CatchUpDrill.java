@@ -3,11 +3,8 @@ package io.raftkv.jepsen.sim;
 import static io.raftkv.jepsen.sim.DrillCluster.KEY;
 import static io.raftkv.jepsen.sim.DrillCluster.rpcOf;
 
-import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.CompactionResponse;
-import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
-import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.v3electionpb.CampaignRequest;
 import io.raftkv.client.proto.v3electionpb.CampaignResponse;
 import io.raftkv.client.proto.v3electionpb.ElectionGrpc;
@@ -71,7 +68,7 @@ record CatchUpDrill(DrillCluster drilled) {
     }
 
     private Optional<Long> newLease() {
-        var request = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
+        var request = Etcd.grant(0, TTL_SECONDS);
         return drilled.answerTo(drilled.leader(), store -> store.grantLease(request))
                 .map(LeaseGrantResponse::getID);
     }
@@ -82,10 +79,8 @@ record CatchUpDrill(DrillCluster drilled) {
     }
 
     private static CompletableFuture<CompactionResponse> revokeAndCompact(Store store, long lease) {
-        return store.revokeLease(LeaseRevokeRequest.newBuilder().setID(lease).build())
+        return store.revokeLease(Etcd.revoke(lease))
                 .thenCompose(revoked -> store.put(Etcd.put(KEY, "3")))
-                .thenCompose(put -> store.compact(CompactionRequest.newBuilder()
-                        .setRevision(put.getHeader().getRevision())
-                        .build()));
+                .thenCompose(put -> store.compact(Etcd.compact(put.getHeader().getRevision())));
     }
 }

@@ -9,9 +9,7 @@ import io.raftkv.client.proto.etcdserverpb.AuthRoleListRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthStatusRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthUserListRequest;
 import io.raftkv.client.proto.etcdserverpb.AuthenticateRequest;
-import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
-import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
@@ -218,7 +216,7 @@ final class Drills {
 
     /** The time without a leader must not count against a lease, because nobody can renew it then. */
     private Optional<String> leaseInOutage(long leader) {
-        var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE.toSeconds()).build();
+        var grant = Etcd.grant(0, LEASE.toSeconds());
         long begun = simulation.now();
         Optional<LeaseGrantResponse> granted = drilled.answerTo(leader, store -> store.grantLease(grant));
         if (granted.isEmpty()) {
@@ -229,8 +227,7 @@ final class Drills {
         cluster.network().heal();
         simulation.runUntil(() -> !cluster.leaders().isEmpty(), PATIENCE);
         simulation.runFor(Duration.ofSeconds(1));
-        var renewal =
-                LeaseKeepAliveRequest.newBuilder().setID(granted.get().getID()).build();
+        var renewal = Etcd.keepAlive(granted.get().getID());
         return drilled.answerTo(leader, store -> store.keepAlive(renewal))
                 .filter(renewed -> renewed.getTTL() <= 0)
                 .filter(ended ->

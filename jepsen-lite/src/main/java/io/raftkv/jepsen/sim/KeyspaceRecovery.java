@@ -31,25 +31,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Judges the keyspaces after the last fault. It only looks at replicas and sends them no request, because that would
  * wake a group that has gone to rest without a leader.
+ *
+ * @param await is {@link Recovery#await}
  */
-final class KeyspaceRecovery {
+record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicate<BooleanSupplier> await) {
 
     private static final List<PartitionKind> CUTS =
             List.of(PartitionKind.PARTITION_ONE, PartitionKind.ONE_WAY_MUTE, PartitionKind.ONE_WAY_DEAF);
 
     /** Something that is not as it should be. Flaws of one kind are alike when a run is shrunk. */
     private record Flaw(String kind, String text) {}
-
-    private final Simulation simulation;
-    private final KeyspaceServers servers;
-    private final Predicate<BooleanSupplier> await;
-
-    /** {@code await} is {@link Recovery#await}. */
-    KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicate<BooleanSupplier> await) {
-        this.simulation = simulation;
-        this.servers = servers;
-        this.await = await;
-    }
 
     /** Null if all keyspaces recover, and then replace a leader that is cut off while they rest. */
     @Nullable

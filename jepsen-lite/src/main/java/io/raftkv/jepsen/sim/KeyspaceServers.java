@@ -1,15 +1,14 @@
 package io.raftkv.jepsen.sim;
 
-import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
+import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
@@ -25,7 +24,6 @@ import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -173,12 +171,7 @@ final class KeyspaceServers implements Servers<Attempt> {
 
     /** The members of the first keyspace; empty if it has no leader, or they are changing. */
     Optional<Configuration> members() {
-        return cluster().leaders().stream()
-                .map(leader -> cluster().node(leader).status())
-                .max(Comparator.comparingLong(RaftStatus::term))
-                .filter(status -> status.configurationIsCommitted()
-                        && !status.configuration().isJoint())
-                .map(RaftStatus::configuration);
+        return AffordableDamage.settledMembers(cluster());
     }
 
     KeyspaceOperator operator() {
@@ -286,9 +279,7 @@ final class KeyspaceServers implements Servers<Attempt> {
     /** Most keyspaces have fewer revisions than a fault wants to keep. */
     private static CompletableFuture<?> compact(ReplicatedStore replicated, MvccStore store, long keep) {
         long revision = store.state().revision();
-        return replicated.compact(CompactionRequest.newBuilder()
-                .setRevision(revision - keep % revision)
-                .build());
+        return replicated.compact(Etcd.compact(revision - keep % revision));
     }
 
     private static Optional<KeyspaceMachine.Running> anyReplicaOf(long group, List<KeyspaceMachine> machines) {

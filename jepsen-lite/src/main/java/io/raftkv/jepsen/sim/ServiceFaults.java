@@ -5,7 +5,7 @@ import io.raftkv.client.proto.etcdserverpb.AlarmRequest;
 import io.raftkv.client.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import io.raftkv.client.proto.etcdserverpb.AlarmResponse;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
-import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
+import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Target;
@@ -120,8 +120,7 @@ final class ServiceFaults {
         if (revision <= 0) {
             return noEffect();
         }
-        var answer = servers.replicated(server)
-                .compact(CompactionRequest.newBuilder().setRevision(revision).build());
+        var answer = servers.replicated(server).compact(Etcd.compact(revision));
         return () -> answer.isDone() && !answer.isCompletedExceptionally();
     }
 

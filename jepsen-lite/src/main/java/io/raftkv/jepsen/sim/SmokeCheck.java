@@ -2,10 +2,7 @@ package io.raftkv.jepsen.sim;
 
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeResponse;
-import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
-import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
-import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import io.raftkv.client.proto.etcdserverpb.ResponseHeader;
@@ -120,14 +117,11 @@ final class SmokeCheck {
     }
 
     private CompletableFuture<Long> newLease() {
-        return asked("grant a lease")
-                .grantLease(LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build())
-                .thenApply(LeaseGrantResponse::getID);
+        return asked("grant a lease").grantLease(Etcd.grant(0, TTL_SECONDS)).thenApply(LeaseGrantResponse::getID);
     }
 
     private CompletableFuture<?> revoke(long lease) {
-        return asked("revoke a lease")
-                .revokeLease(LeaseRevokeRequest.newBuilder().setID(lease).build());
+        return asked("revoke a lease").revokeLease(Etcd.revoke(lease));
     }
 
     private CompletableFuture<?> lock(long lease) {
@@ -139,7 +133,7 @@ final class SmokeCheck {
     }
 
     private CompletableFuture<?> useLease(long lease) {
-        var put = Etcd.put(key, "1").toBuilder().setLease(lease).build();
+        var put = Etcd.put(key, "1", lease);
         return readDuring(asked("put with a lease").put(put).thenApply(PutResponse::getHeader), true)
                 .thenCompose(done -> asked("get").range(Etcd.get(key)))
                 .thenCompose(read -> {
@@ -177,13 +171,11 @@ final class SmokeCheck {
     }
 
     private CompletableFuture<?> renew(long lease) {
-        return asked("renew a lease")
-                .keepAlive(LeaseKeepAliveRequest.newBuilder().setID(lease).build())
-                .thenAccept(renewed -> {
-                    if (renewed.getTTL() <= 0) {
-                        throw new IllegalStateException("a lease that was just granted cannot be renewed");
-                    }
-                });
+        return asked("renew a lease").keepAlive(Etcd.keepAlive(lease)).thenAccept(renewed -> {
+            if (renewed.getTTL() <= 0) {
+                throw new IllegalStateException("a lease that was just granted cannot be renewed");
+            }
+        });
     }
 
     /** Another client waits for the lock, and loses its lease before the lock is free. So it must not get the lock. */

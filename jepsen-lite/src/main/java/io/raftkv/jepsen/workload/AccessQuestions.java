@@ -4,15 +4,11 @@ import static io.raftkv.jepsen.workload.Chance.anyOf;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
-import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
-import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
-import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
@@ -106,14 +102,8 @@ final class AccessQuestions {
     private Question rare() {
         return switch (random.nextInt(5)) {
             case 0 -> Question.of(KVGrpc.getRangeStreamMethod(), range());
-            case 1 ->
-                Question.of(
-                        KVGrpc.getCompactMethod(),
-                        CompactionRequest.newBuilder().setRevision(1).build());
-            case 2 ->
-                Question.of(
-                        LeaseGrpc.getLeaseGrantMethod(),
-                        LeaseGrantRequest.newBuilder().setTTL(2).build());
+            case 1 -> Question.of(KVGrpc.getCompactMethod(), Etcd.compact(1));
+            case 2 -> Question.of(LeaseGrpc.getLeaseGrantMethod(), Etcd.grant(0, 2));
             default -> putInSession();
         };
     }
@@ -130,14 +120,8 @@ final class AccessQuestions {
         return switch (random.nextInt(19)) {
             case 0, 1 -> Question.of(KVGrpc.getPutMethod(), put(number));
             case 2, 3 -> transaction(number);
-            case 4, 5 ->
-                Question.of(
-                        LeaseGrpc.getLeaseRevokeMethod(),
-                        LeaseRevokeRequest.newBuilder().setID(number).build());
-            case 6, 7 ->
-                Question.of(
-                        LeaseGrpc.getLeaseKeepAliveMethod(),
-                        LeaseKeepAliveRequest.newBuilder().setID(number).build());
+            case 4, 5 -> Question.of(LeaseGrpc.getLeaseRevokeMethod(), Etcd.revoke(number));
+            case 6, 7 -> Question.of(LeaseGrpc.getLeaseKeepAliveMethod(), Etcd.keepAlive(number));
             case 8, 9 ->
                 Question.of(
                         LeaseGrpc.getLeaseTimeToLiveMethod(),
@@ -243,9 +227,7 @@ final class AccessQuestions {
     private List<RequestOp> branch(long lease, boolean writes, int depth) {
         RequestOp operation;
         if (depth > 0 && random.nextInt(4) == 0) {
-            operation = RequestOp.newBuilder()
-                    .setRequestTxn(txn(lease, writes, depth - 1))
-                    .build();
+            operation = Etcd.op(txn(lease, writes, depth - 1));
         } else if (!writes || random.nextInt(4) == 0) {
             operation = Etcd.op(part("Range", this::range));
         } else if (lease == 0 && random.nextInt(3) == 0) {

@@ -204,7 +204,7 @@ final class ElectionWorkload implements Workload {
 
     /** A put with a lease proves that the lease still exists. */
     private static CompletableFuture<Evidence> probe(Rpc rpc, long lease, Evidence evidence) {
-        var request = Etcd.put("probe", "").toBuilder().setLease(lease).build();
+        var request = Etcd.put("probe", "", lease);
         return rpc.ask(KVGrpc.getPutMethod(), request).handle((put, failure) -> {
             if (put != null) {
                 evidence.revisions.add(put.getHeader().getRevision());

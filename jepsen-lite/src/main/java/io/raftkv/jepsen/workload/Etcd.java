@@ -1,11 +1,16 @@
 package io.raftkv.jepsen.workload;
 
 import com.google.protobuf.ByteString;
+import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
+import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.common.Internal;
 
@@ -40,8 +45,33 @@ public final class Etcd {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
     }
 
+    public static PutRequest put(String key, String value, long lease) {
+        return put(key, value).toBuilder().setLease(lease).build();
+    }
+
     public static DeleteRangeRequest delete(String key) {
         return DeleteRangeRequest.newBuilder().setKey(bytes(key)).build();
+    }
+
+    /** Grants a lease. For the id 0, the store chooses one. */
+    public static LeaseGrantRequest grant(long id, long ttl) {
+        return LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build();
+    }
+
+    public static LeaseRevokeRequest revoke(long lease) {
+        return LeaseRevokeRequest.newBuilder().setID(lease).build();
+    }
+
+    public static LeaseKeepAliveRequest keepAlive(long lease) {
+        return LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    }
+
+    public static CompactionRequest compact(long revision) {
+        return CompactionRequest.newBuilder().setRevision(revision).build();
+    }
+
+    static RequestOp op(TxnRequest txn) {
+        return RequestOp.newBuilder().setRequestTxn(txn).build();
     }
 
     public static RequestOp op(PutRequest put) {

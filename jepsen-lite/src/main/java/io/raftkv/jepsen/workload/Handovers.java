@@ -2,10 +2,8 @@ package io.raftkv.jepsen.workload;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
-import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
-import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseRevokeResponse;
 import io.raftkv.jepsen.checker.HandoverChecker;
 import io.raftkv.jepsen.workload.Attempt.Answer;
@@ -76,16 +74,11 @@ final class Handovers<A> {
     }
 
     static CompletableFuture<Long> newLease(Rpc rpc, long ttl) {
-        return rpc.ask(
-                        LeaseGrpc.getLeaseGrantMethod(),
-                        LeaseGrantRequest.newBuilder().setTTL(ttl).build())
-                .thenApply(LeaseGrantResponse::getID);
+        return rpc.ask(LeaseGrpc.getLeaseGrantMethod(), Etcd.grant(0, ttl)).thenApply(LeaseGrantResponse::getID);
     }
 
     static CompletableFuture<LeaseRevokeResponse> revoke(Rpc rpc, long lease) {
-        return rpc.ask(
-                LeaseGrpc.getLeaseRevokeMethod(),
-                LeaseRevokeRequest.newBuilder().setID(lease).build());
+        return rpc.ask(LeaseGrpc.getLeaseRevokeMethod(), Etcd.revoke(lease));
     }
 
     /** A client that has its turn, and the lease of the next one. */

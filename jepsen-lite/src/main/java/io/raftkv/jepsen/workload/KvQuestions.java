@@ -259,9 +259,7 @@ final class KvQuestions {
         } else if (choice < 9 || levels == 0) {
             return Etcd.op(delete(random, writes.keysToDelete()));
         }
-        return RequestOp.newBuilder()
-                .setRequestTxn(transaction(random, writes, levels - 1))
-                .build();
+        return Etcd.op(transaction(random, writes, levels - 1));
     }
 
     /** A transaction that every store must refuse, because of one of its operations or two of them together. */
@@ -281,7 +279,7 @@ final class KvQuestions {
                 });
         if (random.nextBoolean()) {
             var nested = inAnyBranch(random, List.of(operations.remove(random.nextInt(operations.size()))));
-            operations.add(RequestOp.newBuilder().setRequestTxn(nested).build());
+            operations.add(Etcd.op(nested));
         }
         Collections.shuffle(operations, random);
         return inAnyBranch(random, operations);

@@ -2,7 +2,6 @@ package io.raftkv.jepsen.workload;
 
 import static io.raftkv.jepsen.workload.Chance.anyOf;
 
-import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveResponse;
 import io.raftkv.client.proto.etcdserverpb.LeaseLeasesRequest;
@@ -58,10 +57,7 @@ final class LeaseQuestions {
             default -> ++lastId;
         };
         long ttl = random.nextInt(6) == 0 ? LONGEST_TTL_SECONDS + random.nextInt(2) : TTL_SECONDS + lastId;
-        return StoreAttempts.of(
-                "LeaseGrant",
-                LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build(),
-                Store::grantLease);
+        return StoreAttempts.of("LeaseGrant", Etcd.grant(id, ttl), Store::grantLease);
     }
 
     /** Asks about leases, or renews one. */
@@ -69,11 +65,7 @@ final class LeaseQuestions {
         long id = any(random);
         return switch (random.nextInt(4)) {
             case 0 -> StoreAttempts.of("LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), Store::leases);
-            case 1 ->
-                StoreAttempts.of(
-                        "LeaseKeepAlive",
-                        LeaseKeepAliveRequest.newBuilder().setID(id).build(),
-                        LeaseQuestions::keepAlive);
+            case 1 -> StoreAttempts.of("LeaseKeepAlive", Etcd.keepAlive(id), LeaseQuestions::keepAlive);
             default ->
                 StoreAttempts.of(
                         "LeaseTimeToLive",

@@ -1,8 +1,5 @@
 package io.raftkv.jepsen.workload;
 
-import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
-import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
-import io.raftkv.client.proto.etcdserverpb.LeaseRevokeRequest;
 import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
@@ -76,12 +73,10 @@ final class LeaseWorkload implements Workload {
 
     /** Grants a lease, and then puts all its keys in one transaction. */
     private static Attempt grant(long lease, long ttl) {
-        var request = LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttl).build();
+        var request = Etcd.grant(lease, ttl);
         var puts = TxnRequest.newBuilder();
         for (int key = 0; key < KEYS; key++) {
-            puts.addSuccess(Etcd.op(Etcd.put(PREFIX + lease + "/" + key, "here").toBuilder()
-                    .setLease(lease)
-                    .build()));
+            puts.addSuccess(Etcd.op(Etcd.put(PREFIX + lease + "/" + key, "here", lease)));
         }
         return new Attempt(
                 "grant",
@@ -94,12 +89,10 @@ final class LeaseWorkload implements Workload {
 
     /** Renews a lease, and then writes one of its keys again if the key still exists. */
     private static Attempt keepAlive(long lease) {
-        var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+        var request = Etcd.keepAlive(lease);
         var put = TxnRequest.newBuilder()
                 .addCompare(Etcd.valueIs(PREFIX + lease + "/0", "here"))
-                .addSuccess(Etcd.op(Etcd.put(PREFIX + lease + "/0", "here").toBuilder()
-                        .setLease(lease)
-                        .build()))
+                .addSuccess(Etcd.op(Etcd.put(PREFIX + lease + "/0", "here", lease)))
                 .build();
         return new Attempt(
                 "keep-alive",
@@ -119,7 +112,7 @@ final class LeaseWorkload implements Workload {
     }
 
     private static Attempt revoke(long lease) {
-        var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
+        var request = Etcd.revoke(lease);
         return new Attempt(
                 "revoke",
                 Long.toString(lease),

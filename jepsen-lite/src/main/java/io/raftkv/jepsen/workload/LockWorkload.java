@@ -3,7 +3,6 @@ package io.raftkv.jepsen.workload;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
-import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.v3lockpb.LockGrpc;
@@ -76,7 +75,7 @@ final class LockWorkload implements Workload {
 
     /** Waits for the lock, with a new lease that is never renewed. */
     private Attempt acquire(long lease) {
-        var grant = LeaseGrantRequest.newBuilder().setID(lease).setTTL(TTL).build();
+        var grant = Etcd.grant(lease, TTL);
         var lock = LockRequest.newBuilder().setName(LOCK).setLease(lease).build();
         return new Attempt(
                 "acquire",

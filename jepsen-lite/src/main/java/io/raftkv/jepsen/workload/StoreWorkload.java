@@ -169,7 +169,7 @@ final class StoreWorkload implements Workload {
 
     /** A second compaction follows at once. Its answer does not matter, because it must change nothing in the end. */
     private static Attempt compactBeforeAnOlderOne(long revision, RandomGenerator random) {
-        var request = CompactionRequest.newBuilder().setRevision(revision).build();
+        var request = Etcd.compact(revision);
         long older = Math.max(1, revision - random.nextInt(1, KvQuestions.RECENT));
         return StoreAttempts.of("Compact", request, Map.of("followedBy", older), (store, first) -> {
             var answer = store.compact(first);

@@ -175,9 +175,7 @@ final class Visit {
         }
         var grant = LeaseGrantRequest.newBuilder().setID(question.lease()).setTTL(TTL);
         var puts = TxnRequest.newBuilder();
-        question.leased()
-                .forEach(key -> puts.addSuccess(Etcd.op(
-                        Etcd.put(key, "").toBuilder().setLease(question.lease()).build())));
+        question.leased().forEach(key -> puts.addSuccess(Etcd.op(Etcd.put(key, "", question.lease()))));
         return root.on(rpc)
                 .ask(LeaseGrpc.getLeaseGrantMethod(), grant.build())
                 .thenCompose(granted -> root.on(rpc).ask(KVGrpc.getTxnMethod(), puts.build()));

@@ -13,23 +13,9 @@ import org.slf4j.LoggerFactory;
  * that a follower still needs to catch up after a snapshot are kept until the log takes too much room. On a full disk
  * none are kept, and followers that lag behind receive a snapshot.
  */
-final class LogCompaction {
+record LogCompaction(RaftNodeConfig config, Raft raft, RaftStorage storage, DiskSpace space, Consumer<Input> step) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
-
-    private final RaftNodeConfig config;
-    private final Raft raft;
-    private final RaftStorage storage;
-    private final DiskSpace space;
-    private final Consumer<Input> step;
-
-    LogCompaction(RaftNodeConfig config, Raft raft, RaftStorage storage, DiskSpace space, Consumer<Input> step) {
-        this.config = config;
-        this.raft = raft;
-        this.storage = storage;
-        this.space = space;
-        this.step = step;
-    }
 
     /** Compacts the log. The state machine's state is durable up to {@code persistedIndex}. */
     void compact(long persistedIndex) {

@@ -4,23 +4,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Examines the bytes after the last readable frame, to distinguish a torn tail from damage.
+ * Examines the bytes of {@code segment} from {@code from} on, which follow the last readable frame, to distinguish a
+ * torn tail from damage.
  *
  * <p>Each frame contains the highest index that had been fsynced when the frame was written. So if the frame of X cannot
  * be read, but a later frame says that X had been fsynced, X was damaged after it had been written. Otherwise X belongs
  * to the last batch, whose fsync never returned. X was then never acknowledged and may be discarded.
  */
-final class TailScan {
+record TailScan(Segment segment, long from) {
     private static final int CHUNK_BYTES = 1 << 20;
-
-    private final Segment segment;
-    private final long from;
-
-    /** Examines the bytes of {@code segment} from {@code from} on. */
-    TailScan(Segment segment, long from) {
-        this.segment = segment;
-        this.from = from;
-    }
 
     /** Whether there are only zeros, as allocated in advance. */
     boolean isBlank() throws IOException {

@@ -6,7 +6,7 @@ import io.raftkv.jepsen.model.UnsuitableEventException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -101,32 +101,14 @@ public final class AppendChecker implements Checker {
     }
 
     private static Anomaly explained(String name, List<Dependency> cycle, List<ObservedTransaction> transactions) {
-        var text = new StringBuilder(name)
-                .append(": a cycle of ")
-                .append(cycle.size())
-                .append(" transactions");
-        Map<Dependency.Kind, String> words = Map.of(
-                Dependency.Kind.WW,
-                "ww",
-                Dependency.Kind.WR,
-                "wr",
-                Dependency.Kind.RW,
-                "rw",
-                Dependency.Kind.REALTIME,
-                "realtime");
+        var text = new StringBuilder(name + ": a cycle of " + cycle.size() + " transactions");
         for (Dependency edge : cycle) {
-            text.append("\n  T")
-                    .append(edge.from())
-                    .append(": ")
-                    .append(Explanations.of(transactions.get(edge.from()).operation()));
+            text.append("\n  T" + edge.from() + ": "
+                    + Explanations.of(transactions.get(edge.from()).operation()));
         }
         for (Dependency edge : cycle) {
-            text.append("\n  T")
-                    .append(edge.from())
-                    .append(" before T")
-                    .append(edge.to())
-                    .append(" (");
-            text.append(words.get(edge.kind())).append("): ").append(edge.reason());
+            String kind = edge.kind().name().toLowerCase(Locale.ROOT);
+            text.append("\n  T" + edge.from() + " before T" + edge.to() + " (" + kind + "): " + edge.reason());
         }
         return new Anomaly(
                 name,

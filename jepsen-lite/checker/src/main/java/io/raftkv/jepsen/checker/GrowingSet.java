@@ -141,11 +141,11 @@ final class GrowingSet {
             Read smaller = bySize.get(i - 1);
             Read larger = bySize.get(i);
             if (!larger.elements.containsAll(smaller.elements)) {
-                var verdict = new Verdict.Invalid(
-                        "two reads have no order, because each shows an element that the other lacks\n  "
-                                + Explanations.of(smaller.operation) + "\n  " + Explanations.of(larger.operation),
-                        Set.of("no order"),
-                        Explanations.events(List.of(smaller.operation, larger.operation)));
+                var verdict = Explanations.violation(
+                        "no order",
+                        "two reads have no order, because each shows an element that the other lacks",
+                        smaller.operation,
+                        larger.operation);
                 boolean isSmallerLast = smaller.operation.completedAt() > larger.operation.completedAt();
                 return new Violation(isSmallerLast ? smaller.operation : larger.operation, verdict);
             }

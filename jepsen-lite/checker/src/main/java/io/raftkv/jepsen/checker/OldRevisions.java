@@ -5,13 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether answered reads of old revisions and compactions should have been refused. */
-final class OldRevisions {
-
-    private final Revisions revisions;
-
-    OldRevisions(Revisions revisions) {
-        this.revisions = revisions;
-    }
+record OldRevisions(Revisions revisions) {
 
     /** The first answer that should have been a refusal; null if there is none. */
     @Nullable

@@ -294,35 +294,22 @@ final class Edn {
     private char escaped() throws MalformedEventException {
         at++;
         char c = isExhausted() ? 0 : text.charAt(at);
-        switch (c) {
-            case 'n' -> {
-                return '\n';
+        if (c == 'u') {
+            String digits = text.substring(at + 1, Math.min(at + 5, text.length()));
+            if (digits.matches("[0-9a-fA-F]{4}")) {
+                at += 4;
+                return (char) Integer.parseInt(digits, 16);
             }
-            case 'r' -> {
-                return '\r';
-            }
-            case 't' -> {
-                return '\t';
-            }
-            case 'b' -> {
-                return '\b';
-            }
-            case 'f' -> {
-                return '\f';
-            }
-            case '"', '\\' -> {
-                return c;
-            }
-            case 'u' -> {
-                String digits = text.substring(at + 1, Math.min(at + 5, text.length()));
-                if (digits.matches("[0-9a-fA-F]{4}")) {
-                    at += 4;
-                    return (char) Integer.parseInt(digits, 16);
-                }
-            }
-            default -> {}
         }
-        throw expected("an escape such as \\n, \\\" or \\u0041");
+        return switch (c) {
+            case 'n' -> '\n';
+            case 'r' -> '\r';
+            case 't' -> '\t';
+            case 'b' -> '\b';
+            case 'f' -> '\f';
+            case '"', '\\' -> c;
+            default -> throw expected("an escape such as \\n, \\\" or \\u0041");
+        };
     }
 
     private String word(String what) throws MalformedEventException {

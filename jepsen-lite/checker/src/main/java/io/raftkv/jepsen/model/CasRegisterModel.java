@@ -20,7 +20,7 @@ public final class CasRegisterModel implements Model<Register> {
     public Action<Register> action(Operation operation) throws UnsuitableEventException {
         var arguments = new Arguments(operation);
         return switch (arguments.function()) {
-            case "read" -> new Register.Read(new Register(arguments.answer()));
+            case "read" -> new Read<>(new Register(arguments.answer())::equals);
             case "write" -> new Register.Write(new Register(arguments.argument()));
             case "cas" -> {
                 List<?> values = arguments.list(2);

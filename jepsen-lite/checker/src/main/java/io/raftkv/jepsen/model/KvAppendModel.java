@@ -58,7 +58,7 @@ public final class KvAppendModel implements Model<String> {
     public Action<String> action(Operation operation) throws UnsuitableEventException {
         var arguments = new Arguments(operation);
         return switch (arguments.function()) {
-            case "get" -> new Get(answered(arguments));
+            case "get" -> new Read<>(answered(arguments)::equals);
             case "put" -> new Put(arguments.text());
             case "append" ->
                 longestAnswer == null
@@ -79,18 +79,6 @@ public final class KvAppendModel implements Model<String> {
             case String text -> text;
             default -> throw arguments.wrongAnswer("a text");
         };
-    }
-
-    private record Get(String answer) implements Action<String> {
-        @Override
-        public @Nullable String apply(String state) {
-            return state.equals(answer) ? state : null;
-        }
-
-        @Override
-        public boolean isReadOnly() {
-            return true;
-        }
     }
 
     private record Put(String value) implements Action<String> {

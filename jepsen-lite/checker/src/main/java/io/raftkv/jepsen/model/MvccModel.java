@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,7 +157,7 @@ public final class MvccModel implements Model<MvccModel.Store> {
     }
 
     private static Action<Store> get(String key, Map<?, ?> answer) {
-        return new Look(store -> {
+        return new Read<>(store -> {
             Pair pair = store.pairs.get(key);
             return agrees(answer, "value", pair == null ? null : pair.value)
                     && agrees(answer, "modRevision", pair == null ? 0L : pair.modRevision)
@@ -171,7 +170,7 @@ public final class MvccModel implements Model<MvccModel.Store> {
         if (!(ends.getFirst() instanceof String from) || !(ends.getLast() instanceof String to)) {
             throw arguments.wrongArgument("[from, to]");
         }
-        return new Look(store -> {
+        return new Read<>(store -> {
             var values = new TreeMap<String, Object>();
             store.pairs.forEach((key, pair) -> {
                 if (key.compareTo(from) >= 0 && key.compareTo(to) < 0) {
@@ -191,26 +190,14 @@ public final class MvccModel implements Model<MvccModel.Store> {
             throw arguments.wrongArgument("a revision, which is " + EMPTY.revision + " or higher,");
         }
         if (revision == EMPTY.revision) {
-            return new Look(store -> agrees(answer, "values", EMPTY.pairs));
+            return new Read<>(store -> agrees(answer, "values", EMPTY.pairs));
         }
-        return new Look(store -> store.revision >= revision);
+        return new Read<>(store -> store.revision >= revision);
     }
 
     /** Whether an answer has this value in a field, or lacks the field. */
     private static boolean agrees(Map<?, ?> answer, String field, @Nullable Object value) {
         return !answer.containsKey(field) || Objects.equals(answer.get(field), value);
-    }
-
-    private record Look(Predicate<Store> answer) implements Action<Store> {
-        @Override
-        public @Nullable Store apply(Store state) {
-            return answer.test(state) ? state : null;
-        }
-
-        @Override
-        public boolean isReadOnly() {
-            return true;
-        }
     }
 
     private record Transaction(

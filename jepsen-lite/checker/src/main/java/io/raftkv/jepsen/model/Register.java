@@ -31,18 +31,6 @@ public record Register(@Nullable Object value) {
         }
     }
 
-    record Read(Register answer) implements Action<Register> {
-        @Override
-        public @Nullable Register apply(Register state) {
-            return Objects.equals(state.value, answer.value) ? state : null;
-        }
-
-        @Override
-        public boolean isReadOnly() {
-            return true;
-        }
-    }
-
     record CompareAndSet(@Nullable Object expected, Register value) implements Action<Register> {
         @Override
         public @Nullable Register apply(Register state) {

@@ -19,7 +19,7 @@ public final class RegisterModel implements Model<Register> {
     public Action<Register> action(Operation operation) throws UnsuitableEventException {
         var arguments = new Arguments(operation);
         return switch (arguments.function()) {
-            case "read" -> new Register.Read(new Register(arguments.answer()));
+            case "read" -> new Read<>(new Register(arguments.answer())::equals);
             case "write" -> new Register.Write(new Register(arguments.argument()));
             default -> throw arguments.wrongFunction("read, write");
         };

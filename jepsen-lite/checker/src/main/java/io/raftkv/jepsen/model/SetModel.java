@@ -4,7 +4,6 @@ import io.raftkv.jepsen.history.Operation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A set for each key: {@code add} and {@code remove} of an element, and {@code read}, which answers a list of all
@@ -30,7 +29,9 @@ public final class SetModel implements Model<Set<Object>> {
             case "remove" -> new Remove(arguments.argument());
             case "read" -> {
                 List<?> elements = arguments.isAnswered() ? arguments.answeredList() : List.of();
-                yield new Read(new HashSet<>(elements), elements.size());
+                Set<?> answer = new HashSet<>(elements);
+                // An answer that lists an element twice fits no set.
+                yield new Read<>(state -> state.size() == elements.size() && state.equals(answer));
             }
             default -> throw arguments.wrongFunction("add, remove, read");
         };
@@ -62,19 +63,6 @@ public final class SetModel implements Model<Set<Object>> {
             var smaller = new HashSet<>(state);
             smaller.remove(element);
             return smaller;
-        }
-    }
-
-    /** An answer that lists an element twice fits no set. */
-    private record Read(Set<?> answer, int listed) implements Action<Set<Object>> {
-        @Override
-        public @Nullable Set<Object> apply(Set<Object> state) {
-            return state.size() == listed && state.equals(answer) ? state : null;
-        }
-
-        @Override
-        public boolean isReadOnly() {
-            return true;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.raft.sim;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.snapshot.Snapshot;
@@ -10,8 +11,29 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
-/** Reports each command before the state machine applies it. */
-record ObservedStateMachine<R>(StateMachine<R> observed, Consumer<LogEntry> observer) implements StateMachine<R> {
+/** Passes every call on to another state machine, and sees each batch of commands before that one applies it. */
+@Internal
+public abstract class ObservedStateMachine<R> implements StateMachine<R> {
+
+    private final StateMachine<R> observed;
+
+    /** Wraps {@code observed}. */
+    protected ObservedStateMachine(StateMachine<R> observed) {
+        this.observed = observed;
+    }
+
+    /** Reports each command before the state machine applies it. */
+    static <R> StateMachine<R> of(StateMachine<R> observed, Consumer<LogEntry> observer) {
+        return new ObservedStateMachine<>(observed) {
+            @Override
+            protected void beforeApply(List<LogEntry> commands) {
+                commands.forEach(observer);
+            }
+        };
+    }
+
+    /** Called once for each batch. */
+    protected abstract void beforeApply(List<LogEntry> commands);
 
     @Override
     public long appliedIndex() {
@@ -25,7 +47,7 @@ record ObservedStateMachine<R>(StateMachine<R> observed, Consumer<LogEntry> obse
 
     @Override
     public List<R> apply(List<LogEntry> commands, IntPredicate isAwaited) {
-        commands.forEach(observer);
+        beforeApply(commands);
         return observed.apply(commands, isAwaited);
     }
 

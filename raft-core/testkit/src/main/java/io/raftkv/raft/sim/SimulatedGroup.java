@@ -50,10 +50,7 @@ public final class SimulatedGroup {
         var environment = new Watched(hosted);
         var applied = new ArrayList<LogEntry>();
         RaftNode<R> node = RaftNode.start(
-                config,
-                environment,
-                new ObservedStateMachine<>(stateMachine, applied::add),
-                new CompositeMeterRegistry());
+                config, environment, ObservedStateMachine.of(stateMachine, applied::add), new CompositeMeterRegistry());
         environment.afterEach = () -> check(node.raft(), applied);
         return node;
     }

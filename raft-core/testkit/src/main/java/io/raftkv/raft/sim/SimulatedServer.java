@@ -129,7 +129,7 @@ public final class SimulatedServer<R> {
         try {
             var noMeters = new CompositeMeterRegistry(); // empty, so it records nothing
             RaftNode<R> node =
-                    RaftNode.start(newConfig, environment, new ObservedStateMachine<>(stateMachine, onApply), noMeters);
+                    RaftNode.start(newConfig, environment, ObservedStateMachine.of(stateMachine, onApply), noMeters);
             running = new Running<>(environment, node);
             damagesAtStart = disk.damages();
             node.failure().exceptionally(cause -> {
