@@ -38,4 +38,9 @@ public interface ClientEnvironment {
     default ManagedChannel connect(Endpoint endpoint, Supplier<ManagedChannel> overTcp) {
         return overTcp.get();
     }
+
+    /** Like {@link KvClient#withSession}, in this environment. */
+    default KvClient newClient(KvClientConfig config) {
+        return new KvClient(config, this, true);
+    }
 }

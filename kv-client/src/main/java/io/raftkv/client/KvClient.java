@@ -50,7 +50,7 @@ public final class KvClient implements AutoCloseable {
         this(config, ClientEnvironment.SYSTEM, false);
     }
 
-    private KvClient(KvClientConfig config, ClientEnvironment environment, boolean hasSession) {
+    KvClient(KvClientConfig config, ClientEnvironment environment, boolean hasSession) {
         this.config = config;
         this.connections = Connections.to(config, environment);
         this.sender = new RequestSender(connections, config.requestTimeout(), hasSession);
@@ -68,12 +68,7 @@ public final class KvClient implements AutoCloseable {
      * without sessions, such as etcd, are used as by any other client.
      */
     public static KvClient withSession(KvClientConfig config) {
-        return withSession(config, ClientEnvironment.SYSTEM);
-    }
-
-    /** Like {@link #withSession(KvClientConfig)}, for simulations. */
-    public static KvClient withSession(KvClientConfig config, ClientEnvironment environment) {
-        return new KvClient(config, environment, true);
+        return new KvClient(config, ClientEnvironment.SYSTEM, true);
     }
 
     /** The servers that this client may use. */
