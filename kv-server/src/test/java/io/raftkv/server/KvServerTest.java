@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KvServerTest {
 
-    private static final ServerTimers TIMERS = new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500));
+    private static final ServerTimers TIMERS = new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500), ServerTimers.DEFAULT_PROGRESS_INTERVAL);
 
     @TempDir
     Path directory;
@@ -151,7 +151,7 @@ class KvServerTest {
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
                 new InitialCluster(
-                        List.of(new InitialMember("n2", config.peer().listen().getFirst())), "token", ClusterStart.NEW),
+                        List.of(new InitialMember("n2", config.peer().listen().getFirst())), "token", ClusterStart.NEW, false),
                 config.timers(),
                 config.limits(),
                 config.logKeeping(),
@@ -224,7 +224,7 @@ class KvServerTest {
                 new PeerSecurity.Plaintext(),
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
-                new InitialCluster(members, "token", ClusterStart.NEW),
+                new InitialCluster(members, "token", ClusterStart.NEW, false),
                 TIMERS,
                 RequestLimits.DEFAULTS,
                 ServerConfig.LogKeeping.DEFAULTS,
@@ -244,7 +244,7 @@ class KvServerTest {
     }
 
     private static Url url(int port) {
-        return new Url("127.0.0.1", port);
+        return new Url(Url.Scheme.HTTP, "127.0.0.1", port);
     }
 
     private static List<Integer> freePorts(int count) {

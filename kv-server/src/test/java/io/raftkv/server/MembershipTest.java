@@ -203,7 +203,7 @@ class MembershipTest {
             var config = servers.config(second, ClusterStart.EXISTING, List.of(first));
             var claim = Files.createDirectories(config.dataDir()).resolve("claim");
             Files.writeString(claim, "c1a1\n");
-            new Bootstrap(config, new PeerClient(config.peerSecurity())).identify();
+            new Bootstrap(config, new PeerClient(config.peerSecurity()), reason -> {}).identify();
             Files.delete(config.dataDir().resolve("member"));
             Files.writeString(claim, "c1a2\n");
             assertThatThrownBy(() -> servers.start(second, ClusterStart.EXISTING, List.of(first)))

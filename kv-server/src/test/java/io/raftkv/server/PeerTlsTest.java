@@ -48,7 +48,7 @@ class PeerTlsTest {
                 var withoutTls = new TestServers.Place(
                         "n1",
                         first.clientUrl(),
-                        new Url("127.0.0.1", first.peerUrl().port()));
+                        new Url(Url.Scheme.HTTP, "127.0.0.1", first.peerUrl().port()));
                 assertThatThrownBy(() -> plain.start(third, ClusterStart.EXISTING, List.of(withoutTls)))
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageStartingWith("no member of --initial-cluster could tell this server its id");

@@ -41,7 +41,7 @@ public final class SimulatedMember {
 
     /** A member whose store has a maximum size; negative for none. */
     public SimulatedMember(long quotaBytes) {
-        quota = new SpaceQuota(quotaBytes, store::sizeInBytes);
+        quota = new SpaceQuota(quotaBytes, store::sizeInBytes, null);
         replicated =
                 new ReplicatedStore(node, store, new RequestChecker(128), 4_096, Runnable::run, quota, Long.MAX_VALUE);
     }

@@ -36,7 +36,7 @@ import java.util.concurrent.CompletionException;
 /** Servers in this JVM that are, or become, members of one cluster. For use by one thread. */
 final class TestServers implements AutoCloseable {
 
-    private static final ServerTimers TIMERS = new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500));
+    private static final ServerTimers TIMERS = new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500), ServerTimers.DEFAULT_PROGRESS_INTERVAL);
 
     /** The addresses of a server. */
     record Place(String name, Url clientUrl, Url peerUrl) {
@@ -83,7 +83,7 @@ final class TestServers implements AutoCloseable {
     /** Chooses addresses for a server, with ports that are currently free. */
     static Place place(String name) {
         var ports = FreePorts.pick(2);
-        return new Place(name, new Url("127.0.0.1", ports.get(0)), new Url("127.0.0.1", ports.get(1)));
+        return new Place(name, new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(0)), new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(1)));
     }
 
     Path dataDir(Place place) {
@@ -114,7 +114,7 @@ final class TestServers implements AutoCloseable {
                 security,
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
-                new InitialCluster(members, token, start),
+                new InitialCluster(members, token, start, false),
                 TIMERS,
                 limits,
                 ServerConfig.LogKeeping.DEFAULTS,

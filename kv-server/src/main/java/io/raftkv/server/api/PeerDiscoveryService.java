@@ -78,13 +78,8 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     private volatile @Nullable Admission admission;
     private volatile @Nullable Keyspaces keyspaces;
 
-    /** Answers no requests before {@link #found} or {@link #open}. */
-    public PeerDiscoveryService(ClusterIdentity identity) {
-        this(identity, System::nanoTime);
-    }
-
     /**
-     * The same for a server with another clock.
+     * Answers no requests before {@link #found} or {@link #open}.
      *
      * @param clock the monotonic nanoseconds by which this member measures leases
      */

@@ -88,16 +88,10 @@ final class SnapshotSender {
     }
 
     /**
-     * Answers a call. Returns immediately.
+     * Answers a call when {@code currency} is known. If that fails, so does the call. Returns immediately.
      *
      * @param memory that of the call; it limits how many backups can be sent at the same time
      */
-    void send(ServerCallStreamObserver<SnapshotResponse> call, ResponseMemory memory) {
-        send(call, memory, CompletableFuture.completedFuture(Currency.CONFIRMED), currency -> null);
-    }
-
-    /**
-     * The same when {@code currency} is known. If that fails, so does the call. */
     void send(
             ServerCallStreamObserver<SnapshotResponse> call,
             ResponseMemory memory,

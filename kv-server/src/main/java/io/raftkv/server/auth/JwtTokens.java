@@ -108,10 +108,6 @@ final class JwtTokens implements Tokens {
     private final Cache<String, Verified> verified =
             Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
 
-    JwtTokens(TokenSettings.Jwt settings) {
-        this(settings, InstantSource.system());
-    }
-
     /**
      * Reads the keys.
      *

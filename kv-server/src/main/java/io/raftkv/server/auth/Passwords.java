@@ -29,12 +29,12 @@ public final class Passwords {
     /** The hash of a random password, with the same cost as the others. Created when it is first needed. */
     private volatile ByteString nobodysHash = ByteString.EMPTY;
 
-    /** @param cost each increment doubles the time of a hash */
-    public Passwords(int cost) {
-        this(cost, new SecureRandom());
-    }
-
-    /** The same with a source for salts, which must be thread-safe, and unpredictable unless it serves a simulation. */
+    /**
+     * Hashes with bcrypt.
+     *
+     * @param cost each increment doubles the time of a hash
+     * @param random the source of salts; must be thread-safe, and unpredictable unless it serves a simulation
+     */
     public Passwords(int cost, RandomGenerator random) {
         this.cost = cost;
         this.random = random;

@@ -36,10 +36,6 @@ final class SimpleTokens implements Tokens {
     private final InstantSource clock;
     private final Cache<String, Used> inUse;
 
-    SimpleTokens(Duration ttl) {
-        this(ttl, InstantSource.system());
-    }
-
     SimpleTokens(Duration ttl, InstantSource clock) {
         this.ttl = ttl;
         this.clock = clock;

@@ -1,5 +1,6 @@
 package io.raftkv.server.auth;
 
+import java.time.InstantSource;
 import io.raftkv.server.config.TokenSettings;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.rights.AuthState;
@@ -12,8 +13,8 @@ public interface Tokens {
     /** Creates the tokens of these settings. */
     static Tokens of(TokenSettings settings) {
         return switch (settings) {
-            case TokenSettings.Simple simple -> new SimpleTokens(simple.ttl());
-            case TokenSettings.Jwt jwt -> new JwtTokens(jwt);
+            case TokenSettings.Simple simple -> new SimpleTokens(simple.ttl(), InstantSource.system());
+            case TokenSettings.Jwt jwt -> new JwtTokens(jwt, InstantSource.system());
         };
     }
 

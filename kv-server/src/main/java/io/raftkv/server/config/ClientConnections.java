@@ -32,18 +32,7 @@ public record ClientConnections(
 
     /** etcd's defaults, and 10 000 connections. */
     public static final ClientConnections DEFAULTS = new ClientConnections(
-            10_000, Integer.MAX_VALUE, Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20), Json.SERVED);
-
-    /** With the usual limits. */
-    public ClientConnections(
-            int maxConnections,
-            int maxStreams,
-            Duration minPingInterval,
-            Duration pingInterval,
-            Duration pingTimeout,
-            Json json) {
-        this(maxConnections, maxStreams, minPingInterval, pingInterval, pingTimeout, json, ClientLimits.DEFAULTS);
-    }
+            10_000, Integer.MAX_VALUE, Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20), Json.SERVED, ClientLimits.DEFAULTS);
 
     /**
      * Checks all values.

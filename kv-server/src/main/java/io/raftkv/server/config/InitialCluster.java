@@ -21,11 +21,6 @@ public record InitialCluster(List<InitialMember> members, String token, ClusterS
         members = List.copyOf(members);
     }
 
-    /** The same without {@code --force-new-cluster}. */
-    public InitialCluster(List<InitialMember> members, String token, ClusterStart start) {
-        this(members, token, start, false);
-    }
-
     /** How the server starts unless it replaces a member automatically. */
     public ClusterStart startUnlessLost() {
         return start instanceof ClusterStart.RebuildingIfLost rebuilding ? rebuilding.otherwise() : start;

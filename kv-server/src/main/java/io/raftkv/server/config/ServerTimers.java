@@ -15,11 +15,6 @@ public record ServerTimers(Duration heartbeatInterval, Duration electionTimeout,
     /** etcd's default, 10 minutes. */
     static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
-    /** With the default interval for watches. */
-    public ServerTimers(Duration heartbeatInterval, Duration electionTimeout) {
-        this(heartbeatInterval, electionTimeout, DEFAULT_PROGRESS_INTERVAL);
-    }
-
     /**
      * Checks both values.
      *

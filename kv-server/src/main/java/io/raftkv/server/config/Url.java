@@ -27,11 +27,6 @@ public record Url(Scheme scheme, String host, int port) {
         HTTPS
     }
 
-    /** A URL without TLS. */
-    public Url(String host, int port) {
-        this(Scheme.HTTP, host, port);
-    }
-
     /**
      * Parses one URL.
      *

@@ -44,9 +44,4 @@ public record ControlSettings(String failureDomain, Duration replaceAfter, Durat
     public ControlSettings withReplaceAfter(Duration newReplaceAfter) {
         return new ControlSettings(failureDomain, newReplaceAfter, calm);
     }
-
-    /** These settings with another time until a keyspace is balanced. */
-    public ControlSettings withCalm(Duration newCalm) {
-        return new ControlSettings(failureDomain, replaceAfter, newCalm);
-    }
 }

@@ -64,21 +64,10 @@ public final class ReplicatedStore {
     /** Completes when no hash is being computed. */
     private CompletableFuture<?> lastHash = CompletableFuture.completedFuture(null);
 
-    /** The store of this member, without a quota. */
+    /** The store of this member, without a quota. Its large requests do not wait for each other. */
     public ReplicatedStore(
             RaftNode<KvResult> node, MvccStore store, RequestChecker checker, int maxRequestBytes, Executor readers) {
-        this(node, store, checker, maxRequestBytes, readers, SpaceQuota.NONE);
-    }
-
-    /** The store of this member, whose large requests do not wait for each other. */
-    public ReplicatedStore(
-            RaftNode<KvResult> node,
-            MvccStore store,
-            RequestChecker checker,
-            int maxRequestBytes,
-            Executor readers,
-            SpaceQuota quota) {
-        this(node, store, checker, maxRequestBytes, readers, quota, Long.MAX_VALUE);
+        this(node, store, checker, maxRequestBytes, readers, SpaceQuota.NONE, Long.MAX_VALUE);
     }
 
     /**
@@ -164,16 +153,6 @@ public final class ReplicatedStore {
     public ReplicatedStore in(SessionTicket session) {
         return new ReplicatedStore(
                 node, store, checker, maxRequestBytes, readers, quota, window, session, caller, caughtUp);
-    }
-
-    /**
-     * Opens a session for this member itself, in which it can safely repeat its writes.
-     *
-     * @param id a random number
-     */
-    public CompletableFuture<OpenSession> openSession(long id) {
-        var request = OpenSession.newBuilder().setId(id);
-        return propose(InternalRequest.newBuilder().setOpenSession(request).build(), OpenSession.class);
     }
 
     /** Range: linearizable, unless the request asks for a serializable read. */

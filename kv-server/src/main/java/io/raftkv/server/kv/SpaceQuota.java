@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpaceQuota {
     /** No limit. */
-    public static final SpaceQuota NONE = new SpaceQuota(0, () -> 0);
+    public static final SpaceQuota NONE = new SpaceQuota(0, () -> 0, null);
 
     private final LongSupplier size;
     private final @Nullable Compaction compaction;
@@ -33,12 +33,8 @@ public final class SpaceQuota {
      *
      * @param bytes the maximum size; 0 or negative for no limit
      * @param size measures the current size of the store
+     * @param compaction if given, the versions that it has freed do not count. Near the quota, their space is reclaimed
      */
-    public SpaceQuota(long bytes, LongSupplier size) {
-        this(bytes, size, null);
-    }
-
-    /** A quota against which the versions that a compaction has freed do not count. Near the quota, their space is reclaimed. */
     public SpaceQuota(long bytes, LongSupplier size, @Nullable Compaction compaction) {
         this.compaction = compaction;
         this.bytes = Math.max(0, bytes);

@@ -67,11 +67,6 @@ public final class LeaseRequests {
                 caller, InternalRequest.newBuilder().setRenewLeases(ids).build(), RenewLeasesAnswer.class));
     }
 
-    /** Like {@link #grant(LeaseGrantRequest, Caller)}, for the member itself. */
-    public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
-        return grant(request, Caller.MEMBER);
-    }
-
     /**
      * Grants a lease. If the request has no id, the lease gets a random one. If the TTL is too short, it is raised to
      * the minimum.
@@ -89,11 +84,6 @@ public final class LeaseRequests {
                         InternalRequest.newBuilder().setGrantLease(granted).build(), LeaseGrantResponse.class));
     }
 
-    /** Like {@link #revoke(LeaseRevokeRequest, Caller)}, for the member itself. */
-    public CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {
-        return revoke(request, Caller.MEMBER);
-    }
-
     /** Ends a lease and deletes its keys, which the caller needs the right to write. */
     public CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Caller caller) {
         return onceKnown(() -> replicated
@@ -102,14 +92,10 @@ public final class LeaseRequests {
                         InternalRequest.newBuilder().setRevokeLease(request).build(), LeaseRevokeResponse.class));
     }
 
-    /** Renews a lease for its full TTL. Completes with the TTL in seconds, or with 0 if the lease does not exist. */
-    public CompletableFuture<Long> keepAlive(long id) {
-        return keepAlive(id, Caller.MEMBER);
-    }
-
     /**
-     * Like {@link #keepAlive(long)}, for a caller who needs the right to write the lease's keys. That is checked when the
-     * renewal is applied, and also beforehand, because members of earlier releases apply it unchecked.
+     * Renews a lease for its full TTL. Completes with the TTL in seconds, or with 0 if the lease does not exist. The
+     * caller needs the right to write the lease's keys. That is checked when the renewal is applied, and also
+     * beforehand, because members of earlier releases apply it unchecked.
      */
     public CompletableFuture<Long> keepAlive(long id, Caller caller) {
         if (!store.auth().isEnabled()) {

@@ -31,15 +31,10 @@ public final class Bootstrap {
     private final MemberFile file;
     private final Consumer<String> waiting;
 
-    /** The enrolment of a server with this configuration. */
-    public Bootstrap(ServerConfig config, PeerClient peers) {
-        this(config, peers, reason -> {});
-    }
-
     /**
-     * The enrolment of a server that reports why it waits.
+     * The enrolment of a server with this configuration.
      *
-     * @param waiting receives the reason again and again, on the thread that waits
+     * @param waiting receives the reason for a wait again and again, on the thread that waits
      */
     public Bootstrap(ServerConfig config, PeerClient peers, Consumer<String> waiting) {
         this.waiting = waiting;

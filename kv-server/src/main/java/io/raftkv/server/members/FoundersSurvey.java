@@ -40,17 +40,9 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
      * objected. Members of an earlier release let every server take part, and only their answers show that this one has
      * lost its data.
      *
-     * @throws StartRefusedException if it must not
-     * @throws MemberRemovedException if this member was removed from the cluster
-     */
-    public void await(CompletionStage<Void> participation) {
-        await(participation, reason -> {});
-    }
-
-    /**
-     * Like {@link #await(CompletionStage)}.
-     *
      * @param waiting receives the reason again and again, unless the wait is short
+     * @throws StartRefusedException if it must not take part
+     * @throws MemberRemovedException if this member was removed from the cluster
      */
     public void await(CompletionStage<Void> participation, Consumer<String> waiting) {
         var beginning = participation.toCompletableFuture();

@@ -166,20 +166,11 @@ public record MemberChanges(
      * old member was a voter, the new one is a voter immediately. It counts as missing until it has the log, as the old
      * member did.
      *
-     * @param peerUrls the peer URLs of the member to replace
+     * @param formerId names the member by its id, so that a request that is repeated cannot replace the replacement
      */
-    public CompletableFuture<Added> replace(List<String> peerUrls) {
-        return replace(roster -> roster.findByPeerUrl(PeerUrls.canonical(peerUrls)));
-    }
-
-    /** The same by id, so that a request that is repeated cannot replace the replacement. */
-    CompletableFuture<Added> replace(long id) {
-        return replace(roster -> roster.find(id));
-    }
-
-    private CompletableFuture<Added> replace(Function<Roster, @Nullable ClusterMember> choice) {
+    CompletableFuture<Added> replace(long formerId) {
         return latest().thenCompose(roster -> {
-            var former = choice.apply(roster);
+            var former = roster.find(formerId);
             if (former == null) {
                 throw new MemberException(MemberError.NOT_FOUND);
             }

@@ -14,11 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClientIdentity(@Nullable InetSocketAddress address, String user, String certificate, String keyspace) {
 
-    /** A client of the first keyspace. */
-    public ClientIdentity(@Nullable InetSocketAddress address, String user, String certificate) {
-        this(address, user, certificate, "");
-    }
-
     /** The user, or else the name in the certificate. It follows the keyspace and a slash, except in the first. */
     public String name() {
         var name = user.isEmpty() ? certificate : user;

@@ -28,11 +28,6 @@ public record HealthPage(HealthProbe check, Duration patience, Supplier<SortedMa
     private static final int OK = 200;
     private static final int SERVICE_UNAVAILABLE = 503;
 
-    /** The page of a single keyspace. */
-    public HealthPage(HealthProbe check, Duration patience) {
-        this(check, patience, TreeMap::new);
-    }
-
     @Override
     public CompletionStage<HttpAnswer> answer(String query) {
         var parameters = Arrays.asList(query.split("&"));

@@ -170,11 +170,6 @@ public final class MvccStore {
                 store, recentEvents, from, new EventHistory.Wanted(maxEvents, wanted.maxBytes(), wanted.isWanted()));
     }
 
-    /** Like {@link #history(long, History.Wanted)}, for all events, however large a revision is. */
-    public EventHistory history(long from, int maxEvents) {
-        return history(from, new EventHistory.Wanted(maxEvents, Long.MAX_VALUE, event -> true));
-    }
-
     /** Sets whether the latest events are kept in memory for {@link #history}; at first they are. */
     public void keepRecentEvents(boolean wanted) {
         recentEvents.keep(wanted);

@@ -64,10 +64,6 @@ final class OpenWatch {
         return selection;
     }
 
-    long startRevision() {
-        return startRevision;
-    }
-
     boolean wantsProgress() {
         return wantsProgress;
     }

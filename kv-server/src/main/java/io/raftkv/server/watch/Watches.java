@@ -31,11 +31,6 @@ public final class Watches implements AutoCloseable {
      * @param maxFragmentBytes the size of a fragment, for clients that accept fragments
      */
     public record Settings(Duration progressInterval, int maxFragmentBytes, Limits limits) {
-
-        /** Without limits. */
-        public Settings(Duration progressInterval, int maxFragmentBytes) {
-            this(progressInterval, maxFragmentBytes, new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE));
-        }
     }
 
     /**
@@ -47,11 +42,6 @@ public final class Watches implements AutoCloseable {
      * @param shared a further limit for their memory, which also counts the watches of other keyspaces
      */
     public record Limits(int watches, int watchesPerConnection, long bytes, WatchMemory shared) {
-
-        /** Without a shared limit. */
-        public Limits(int watches, int watchesPerConnection, long bytes) {
-            this(watches, watchesPerConnection, bytes, WatchMemory.unlimited());
-        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);

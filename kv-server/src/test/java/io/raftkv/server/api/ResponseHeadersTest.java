@@ -1,5 +1,7 @@
 package io.raftkv.server.api;
 
+import io.raftkv.server.proto.OpenSession;
+import io.raftkv.server.proto.InternalRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -26,7 +28,8 @@ class ResponseHeadersTest {
         member.store().respondWith(HEADERS::at);
         var put = RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(KEY));
         var txn = TxnRequest.newBuilder().addSuccess(put).build();
-        member.await(store.openSession(5));
+        var open = InternalRequest.newBuilder().setOpenSession(OpenSession.newBuilder().setId(5));
+member.await(store.propose(open.build(), OpenSession.class));
 
         for (int attempt = 0; attempt < 2; attempt++) {
             var response = member.await(store.in(new SessionTicket(5, 1, 0)).txn(txn));

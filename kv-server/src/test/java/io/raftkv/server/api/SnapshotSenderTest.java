@@ -1,5 +1,6 @@
 package io.raftkv.server.api;
 
+import java.util.concurrent.CompletableFuture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -60,7 +61,7 @@ class SnapshotSenderTest {
 
     private void send(Duration maxPause) {
         new SnapshotSender(store, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "3.7.0", maxPause, registry)
-                .send(call, memory());
+                .send(call, memory(), CompletableFuture.completedFuture(SnapshotSender.Currency.CONFIRMED), currency -> null);
     }
 
     private ResponseMemory memory() {
@@ -156,7 +157,7 @@ class SnapshotSenderTest {
 
         var second = new TestCall<SnapshotResponse>();
         new SnapshotSender(store, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "", Duration.ZERO, registry)
-                .send(second, memory());
+                .send(second, memory(), CompletableFuture.completedFuture(SnapshotSender.Currency.CONFIRMED), currency -> null);
         assertThat(second.end()).isNull();
         time.advanceTimeBy(1, TimeUnit.MINUTES);
         time.runPendingTasks();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AuditLogTest {
 
-    private static final ClientIdentity CLIENT = new ClientIdentity(null, "", "shop");
+    private static final ClientIdentity CLIENT = new ClientIdentity(null, "", "shop", "");
 
     @TempDir
     Path directory;

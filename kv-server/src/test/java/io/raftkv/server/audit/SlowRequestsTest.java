@@ -59,7 +59,7 @@ class SlowRequestsTest {
 
     private void check(String method, Stage stage, long millis) {
         slow.check(
-                new AuditedCall(new ClientIdentity(null, "patient", ""), method, null, null, "OK", ""),
+                new AuditedCall(new ClientIdentity(null, "patient", "", ""), method, null, null, "OK", ""),
                 Map.of(stage, millis * 1_000_000));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.server.auth;
 
+import java.security.SecureRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LoginsTest {
 
     private final SimulatedMember member = new SimulatedMember();
-    private final Passwords passwords = new Passwords(BCrypt.MIN_COST);
+    private final Passwords passwords = new Passwords(BCrypt.MIN_COST, new SecureRandom());
 
     @Test
     void loginDuringWhichAuthenticationIsDisabledIsRefusedWithThatReason() throws KvException {

@@ -1,5 +1,6 @@
 package io.raftkv.server.auth;
 
+import java.security.SecureRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,7 @@ class PasswordsTest {
     /** The hash that an etcd 3.7 has stored for the password {@code rootPassword}. */
     private static final String OF_ETCD = "$2a$10$bmj7lK5NnV6mURBBwmM82e4TdE7QG8Bwa53u3GUwUcepZFjag.pAC";
 
-    private final Passwords passwords = new Passwords(BCrypt.MIN_COST);
+    private final Passwords passwords = new Passwords(BCrypt.MIN_COST, new SecureRandom());
 
     @Test
     void hashesOfEtcdAreUnderstood() {

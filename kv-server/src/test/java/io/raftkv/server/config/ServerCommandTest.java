@@ -35,11 +35,11 @@ class ServerCommandTest {
 
         assertThat(config.name()).isEqualTo("default");
         assertThat(config.dataDir()).isEqualTo(Path.of("default.data"));
-        assertThat(config.client().listen()).containsExactly(new Url("localhost", 2379));
+        assertThat(config.client().listen()).containsExactly(new Url(Url.Scheme.HTTP, "localhost", 2379));
         assertThat(config.client().advertise()).isEqualTo(config.client().listen());
-        assertThat(config.peer().listen()).containsExactly(new Url("localhost", 2380));
+        assertThat(config.peer().listen()).containsExactly(new Url(Url.Scheme.HTTP, "localhost", 2380));
         assertThat(config.cluster().members())
-                .containsExactly(new InitialMember("default", new Url("localhost", 2380)));
+                .containsExactly(new InitialMember("default", new Url(Url.Scheme.HTTP, "localhost", 2380)));
         assertThat(config.cluster().token()).isEqualTo("etcd-cluster");
         assertThat(config.timers().heartbeatInterval()).isEqualTo(Duration.ofMillis(100));
         assertThat(config.timers().electionTimeout()).isEqualTo(Duration.ofSeconds(1));
@@ -116,22 +116,22 @@ class ServerCommandTest {
                         "n1",
                         Path.of("data/n1"),
                         new ServerConfig.Urls(
-                                List.of(new Url("0.0.0.0", 2379), new Url("::1", 12379)),
-                                List.of(new Url("10.0.0.1", 2379))),
-                        new ServerConfig.Urls(List.of(new Url("0.0.0.0", 2380)), List.of(new Url("10.0.0.1", 2380))),
+                                List.of(new Url(Url.Scheme.HTTP, "0.0.0.0", 2379), new Url(Url.Scheme.HTTP, "::1", 12379)),
+                                List.of(new Url(Url.Scheme.HTTP, "10.0.0.1", 2379))),
+                        new ServerConfig.Urls(List.of(new Url(Url.Scheme.HTTP, "0.0.0.0", 2380)), List.of(new Url(Url.Scheme.HTTP, "10.0.0.1", 2380))),
                         new PeerSecurity.Plaintext(),
                         new ClientSecurity.Plaintext(),
                         ClientConnections.DEFAULTS,
                         new InitialCluster(
                                 List.of(
-                                        new InitialMember("n1", new Url("10.0.0.1", 2380)),
-                                        new InitialMember("n2", new Url("10.0.0.2", 2380))),
+                                        new InitialMember("n1", new Url(Url.Scheme.HTTP, "10.0.0.1", 2380)),
+                                        new InitialMember("n2", new Url(Url.Scheme.HTTP, "10.0.0.2", 2380))),
                                 "tests",
-                                ClusterStart.EXISTING),
-                        new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200)),
+                                ClusterStart.EXISTING, false),
+                        new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200), ServerTimers.DEFAULT_PROGRESS_INTERVAL),
                         new RequestLimits(7, 1000, 2),
                         new ServerConfig.LogKeeping(10, 3),
-                        List.of(new Url("localhost", 9090)),
+                        List.of(new Url(Url.Scheme.HTTP, "localhost", 9090)),
                         LogLevel.DEBUG,
                         ServerConfig.FaultInjection.ENABLED,
                         ServerConfig.Upkeep.DEFAULTS,
@@ -411,7 +411,7 @@ class ServerCommandTest {
     void aHostNameMayHaveAnUnderscore() {
         assertThat(parse(Map.of(), "--listen-client-urls=http://kv_1:2379/", "--advertise-client-urls=http://[::1]:1")
                         .client())
-                .isEqualTo(new ServerConfig.Urls(List.of(new Url("kv_1", 2379)), List.of(new Url("::1", 1))));
+                .isEqualTo(new ServerConfig.Urls(List.of(new Url(Url.Scheme.HTTP, "kv_1", 2379)), List.of(new Url(Url.Scheme.HTTP, "::1", 1))));
     }
 
     @Test

@@ -52,7 +52,7 @@ final class Machines {
 
     private static final long CLUSTER = 0xC0;
     private static final ControlSettings SETTINGS =
-            ControlSettings.DEFAULTS.withReplaceAfter(REPLACE_AFTER).withCalm(Duration.ofSeconds(3));
+            new ControlSettings("", REPLACE_AFTER, Duration.ofSeconds(3));
 
     final Simulation simulation;
     final SimulatedCluster<KvResult> cluster;

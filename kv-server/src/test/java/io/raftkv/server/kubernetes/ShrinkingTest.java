@@ -17,7 +17,7 @@ class ShrinkingTest {
 
     private final Shrinking shrinking = new Shrinking(
             "kv",
-            new Url("peers.invalid", 2380),
+            new Url(Url.Scheme.HTTP, "peers.invalid", 2380),
             new PeerClient(new PeerSecurity.Plaintext()),
             new PrintWriter(Writer.nullWriter()));
 

@@ -1,5 +1,7 @@
 package io.raftkv.server.lock;
 
+import io.raftkv.server.watch.WatchMemory;
+import io.raftkv.server.rights.Caller;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -38,7 +40,7 @@ public final class SimulatedLocks {
                 member.store(),
                 1 << 19,
                 new Watches.Settings(
-                        Duration.ofMinutes(10), 1 << 20, new Watches.Limits(MAX_WATCHES, MAX_WATCHES, 1 << 20)),
+                        Duration.ofMinutes(10), 1 << 20, new Watches.Limits(MAX_WATCHES, MAX_WATCHES, 1 << 20, WatchMemory.unlimited())),
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());
         var lessor = new Lessor(
                 member.environment(),
@@ -70,12 +72,12 @@ public final class SimulatedLocks {
 
     /** Grants a lease and returns its id. */
     public long grant(long seconds) {
-        return await(leases.grant(LeaseGrantRequest.newBuilder().setTTL(seconds).build()))
+        return await(leases.grant(LeaseGrantRequest.newBuilder().setTTL(seconds).build(), Caller.MEMBER))
                 .getID();
     }
 
     void revoke(long lease) {
-        await(leases.revoke(LeaseRevokeRequest.newBuilder().setID(lease).build()));
+        await(leases.revoke(LeaseRevokeRequest.newBuilder().setID(lease).build(), Caller.MEMBER));
     }
 
     /** Requests a lock for a client. When this returns, the client has its place in the line. */

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class PeerUrlWatchTest {
 
-    private static final List<Url> HERE = List.of(new Url("10.0.0.4", 2380));
-    private static final List<Url> LISTENING = List.of(new Url("127.0.0.1", 2380));
+    private static final List<Url> HERE = List.of(new Url(Url.Scheme.HTTP, "10.0.0.4", 2380));
+    private static final List<Url> LISTENING = List.of(new Url(Url.Scheme.HTTP, "127.0.0.1", 2380));
 
     @Test
     void aNewMemberThatNobodyReachesSaysWhereOthersLookForIt() {

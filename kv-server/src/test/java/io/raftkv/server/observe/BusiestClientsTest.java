@@ -53,6 +53,6 @@ class BusiestClientsTest {
     }
 
     private static ClientIdentity client(int port, String user) {
-        return new ClientIdentity(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), user, "");
+        return new ClientIdentity(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), user, "", "");
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.server.observe;
 
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -40,7 +41,7 @@ class PagesTest {
     @Test
     void aFullDiskIsBadHealthUnlessItIsExcluded() {
         var full = new Member(CompletableFuture.completedFuture(Health.GOOD), new Health("ALARM NOSPACE"), Health.GOOD);
-        var page = new HealthPage(full, PATIENCE);
+        var page = new HealthPage(full, PATIENCE, TreeMap::new);
 
         assertThat(answer(page, "").status()).isEqualTo(503);
         assertThat(answer(page, "").body()).contains("ALARM NOSPACE");
@@ -55,7 +56,7 @@ class PagesTest {
                 new Health("ALARM NOSPACE"),
                 Health.GOOD);
 
-        assertThat(answer(new HealthPage(failed, PATIENCE), "").body()).contains("\"failed\"");
+        assertThat(answer(new HealthPage(failed, PATIENCE, TreeMap::new), "").body()).contains("\"failed\"");
     }
 
     @Test
@@ -122,7 +123,7 @@ class PagesTest {
     }
 
     private static HttpAnswer health(CompletableFuture<Health> linearizable, String query) {
-        return answer(new HealthPage(new Member(linearizable, Health.GOOD, Health.GOOD), PATIENCE), query);
+        return answer(new HealthPage(new Member(linearizable, Health.GOOD, Health.GOOD), PATIENCE, TreeMap::new), query);
     }
 
     private static HttpAnswer answer(HttpPage page, String query) {

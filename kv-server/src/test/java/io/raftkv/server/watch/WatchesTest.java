@@ -1,5 +1,6 @@
 package io.raftkv.server.watch;
 
+import io.raftkv.server.mvcc.EventHistory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -319,7 +320,7 @@ class WatchesTest {
         for (int i = 0; i < 20; i++) {
             store.put("a", "x".repeat(1 << 20));
         }
-        try (var history = store.store().history(2, 1_000)) {
+        try (var history = store.store().history(2, new EventHistory.Wanted(1_000, Long.MAX_VALUE, event -> true))) {
             assertThat(history.events()).hasSizeBetween(1, 4);
         }
 

@@ -1,5 +1,6 @@
 package io.raftkv.server.api.admission;
 
+import java.security.SecureRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -108,7 +109,7 @@ class CertificateUsersTest {
         var logins = new Logins(
                 member.replicated(),
                 member.store(),
-                new PasswordWorker(new Passwords(BCrypt.MIN_COST), Runnable::run),
+                new PasswordWorker(new Passwords(BCrypt.MIN_COST, new SecureRandom()), Runnable::run),
                 Tokens.of(TokenSettings.Simple.DEFAULT),
                 new Random(1));
         var authentication =

@@ -293,8 +293,8 @@ class ClientPortsTest {
     }
 
     static ServerConfig config(int clientPort, int maxRequestBytes) {
-        var client = List.of(new Url("localhost", clientPort));
-        var peer = List.of(new Url("localhost", 2380));
+        var client = List.of(new Url(Url.Scheme.HTTP, "localhost", clientPort));
+        var peer = List.of(new Url(Url.Scheme.HTTP, "localhost", 2380));
         return new ServerConfig(
                 "n1",
                 Path.of("unused"),
@@ -303,11 +303,11 @@ class ClientPortsTest {
                 new PeerSecurity.Plaintext(),
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
-                new InitialCluster(List.of(new InitialMember("n1", peer.getFirst())), "token", ClusterStart.NEW),
-                new ServerTimers(Duration.ofMillis(100), Duration.ofSeconds(1)),
+                new InitialCluster(List.of(new InitialMember("n1", peer.getFirst())), "token", ClusterStart.NEW, false),
+                new ServerTimers(Duration.ofMillis(100), Duration.ofSeconds(1), ServerTimers.DEFAULT_PROGRESS_INTERVAL),
                 new RequestLimits(128, maxRequestBytes, 1),
                 ServerConfig.LogKeeping.DEFAULTS,
-                List.of(new Url("localhost", 0)),
+                List.of(new Url(Url.Scheme.HTTP, "localhost", 0)),
                 LogLevel.INFO,
                 ServerConfig.FaultInjection.DISABLED,
                 ServerConfig.Upkeep.DEFAULTS,
