@@ -2,14 +2,22 @@ package io.raftkv.client;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.raftkv.common.HostResolver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -121,8 +129,7 @@ final class EndpointChannel implements AutoCloseable {
     private ManagedChannel open() {
         // Half of the timeout, so that the name's second address can still be tried if the first does not answer.
         int connectMillis = Math.clamp(config.dialTimeout().toMillis() / 2, 1, Integer.MAX_VALUE);
-        var builder = NettyChannelBuilder.forTarget(HostResolver.TARGET)
-                .nameResolverFactory(EndpointLookup.resolverOf(endpoint));
+        var builder = NettyChannelBuilder.forTarget(HostResolver.TARGET).nameResolverFactory(resolverOf(endpoint));
         if (!config.keyspace().isEmpty()) {
             builder.intercept(new KeyspaceCheck(config.keyspace(), config.requestTimeout()));
         }
@@ -144,5 +151,24 @@ final class EndpointChannel implements AutoCloseable {
     @Override
     public synchronized void close() {
         channel.shutdownNow();
+    }
+
+    /** Looks up the addresses of an endpoint, on the executor that its channel has for blocking work. */
+    private static NameResolver.Factory resolverOf(Endpoint endpoint) {
+        return HostResolver.of(
+                endpoint.authority(),
+                channel -> CompletableFuture.supplyAsync(
+                        () -> addresses(endpoint), Objects.requireNonNull(channel.getOffloadExecutor())),
+                cause -> Status.UNAVAILABLE.withDescription("unknown host " + endpoint.host()));
+    }
+
+    private static List<InetSocketAddress> addresses(Endpoint endpoint) {
+        try {
+            return Arrays.stream(InetAddress.getAllByName(endpoint.host()))
+                    .map(address -> new InetSocketAddress(address, endpoint.port()))
+                    .toList();
+        } catch (UnknownHostException e) {
+            throw new CompletionException(e);
+        }
     }
 }

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KvServerTest {
 
-    private static final ServerTimers TIMERS = new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500), ServerTimers.DEFAULT_PROGRESS_INTERVAL);
+    private static final ServerTimers TIMERS =
+            new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500), Duration.ofMinutes(10));
 
     @TempDir
     Path directory;
@@ -151,7 +152,10 @@ class KvServerTest {
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
                 new InitialCluster(
-                        List.of(new InitialMember("n2", config.peer().listen().getFirst())), "token", ClusterStart.NEW, false),
+                        List.of(new InitialMember("n2", config.peer().listen().getFirst())),
+                        "token",
+                        ClusterStart.NEW,
+                        false),
                 config.timers(),
                 config.limits(),
                 config.logKeeping(),

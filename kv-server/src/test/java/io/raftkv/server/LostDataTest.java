@@ -155,7 +155,8 @@ class LostDataTest {
         founders.forEach(servers::stop);
         delete(servers.dataDir(wiped));
         var config = servers.config(wiped, ClusterStart.NEW, founders);
-        var survey = new Bootstrap(config, new PeerClient(new PeerSecurity.Plaintext()), reason -> {}).askFounders(identity);
+        var survey =
+                new Bootstrap(config, new PeerClient(new PeerSecurity.Plaintext()), reason -> {}).askFounders(identity);
         without(wiped).forEach(place -> servers.start(place, ClusterStart.NEW, founders));
 
         var takesPart = CompletableFuture.<Void>completedFuture(null);

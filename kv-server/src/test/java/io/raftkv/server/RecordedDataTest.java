@@ -100,6 +100,7 @@ class RecordedDataTest {
 
     private static TestServers.Place place(int number) throws IOException {
         var free = TestServers.place("n" + number);
-        return new TestServers.Place(free.name(), free.clientUrl(), new Url(Url.Scheme.HTTP, "127.0.0.1", FixedPorts.peerPort(number)));
+        return new TestServers.Place(
+                free.name(), free.clientUrl(), new Url(Url.Scheme.HTTP, "127.0.0.1", FixedPorts.peerPort(number)));
     }
 }

@@ -36,7 +36,8 @@ import java.util.concurrent.CompletionException;
 /** Servers in this JVM that are, or become, members of one cluster. For use by one thread. */
 final class TestServers implements AutoCloseable {
 
-    private static final ServerTimers TIMERS = new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500), ServerTimers.DEFAULT_PROGRESS_INTERVAL);
+    private static final ServerTimers TIMERS =
+            new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500), Duration.ofMinutes(10));
 
     /** The addresses of a server. */
     record Place(String name, Url clientUrl, Url peerUrl) {
@@ -83,7 +84,10 @@ final class TestServers implements AutoCloseable {
     /** Chooses addresses for a server, with ports that are currently free. */
     static Place place(String name) {
         var ports = FreePorts.pick(2);
-        return new Place(name, new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(0)), new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(1)));
+        return new Place(
+                name,
+                new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(0)),
+                new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(1)));
     }
 
     Path dataDir(Place place) {

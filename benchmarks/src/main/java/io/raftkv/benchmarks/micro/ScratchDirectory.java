@@ -1,9 +1,9 @@
 package io.raftkv.benchmarks.micro;
 
+import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 
 /**
  * A directory below that of the system property {@code raftkv.benchmark.dir}. The system's temporary directory is not
@@ -18,10 +18,6 @@ record ScratchDirectory(Path path) implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (var files = Files.walk(path)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        DirectoryTree.delete(path);
     }
 }

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
@@ -28,13 +27,11 @@ import org.openjdk.jmh.annotations.Warmup;
  * events and commands per second. One operation is ten seconds of virtual time of a new cluster, including its first
  * election.
  */
-@State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 3, time = 5)
 @Measurement(iterations = 5, time = 5)
-@Fork(1)
-public class SimulatedEventsBenchmark {
+public class SimulatedEventsBenchmark extends Microbenchmark {
 
     private static final Duration VIRTUAL_TIME = Duration.ofSeconds(10);
     private static final int CLIENTS = 8;

@@ -1,22 +1,14 @@
 package io.raftkv.raft.storage;
 
 import io.raftkv.benchmarks.micro.CommandEntries;
+import io.raftkv.benchmarks.micro.Microbenchmark;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * The cost of encoding a batch of 256-byte entries for the log, including checksums. Nothing is written to disk.
@@ -24,13 +16,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * <p>This class is in the measured package, because frames are encoded by package-private classes, and {@link
  * RaftStorage} would also write to a disk.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Warmup(iterations = 2, time = 2)
-@Measurement(iterations = 5, time = 2)
-@Fork(1)
-public class FrameEncodingBenchmark {
+public class FrameEncodingBenchmark extends Microbenchmark {
 
     private static final int SALT = 1;
 

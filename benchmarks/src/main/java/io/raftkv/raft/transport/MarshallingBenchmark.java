@@ -2,6 +2,7 @@ package io.raftkv.raft.transport;
 
 import io.grpc.Drainable;
 import io.raftkv.benchmarks.micro.CommandEntries;
+import io.raftkv.benchmarks.micro.Microbenchmark;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogPosition;
@@ -9,18 +10,9 @@ import io.raftkv.raft.core.Message;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * The cost of encoding and decoding an AppendEntries with 256-byte entries, as gRPC does it at the two ends of a
@@ -29,13 +21,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * <p>This class is in the measured package, because {@link GrpcTransport} would also use a socket, which {@code
  * StreamBenchmark} measures.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Warmup(iterations = 2, time = 2)
-@Measurement(iterations = 5, time = 2)
-@Fork(1)
-public class MarshallingBenchmark {
+public class MarshallingBenchmark extends Microbenchmark {
 
     /** The number of entries in the message. */
     @Param({"1", "64", "1024"})

@@ -1,10 +1,10 @@
 package io.raftkv.server.auth;
 
-import java.time.InstantSource;
 import io.raftkv.server.config.TokenSettings;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.rights.AuthState;
 import io.raftkv.server.rights.Caller;
+import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and checks the tokens by which clients prove their identity. Every member accepts the tokens of all. Thread-safe. */

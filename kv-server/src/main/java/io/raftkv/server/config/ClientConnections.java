@@ -32,7 +32,13 @@ public record ClientConnections(
 
     /** etcd's defaults, and 10 000 connections. */
     public static final ClientConnections DEFAULTS = new ClientConnections(
-            10_000, Integer.MAX_VALUE, Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20), Json.SERVED, ClientLimits.DEFAULTS);
+            10_000,
+            Integer.MAX_VALUE,
+            Duration.ofSeconds(5),
+            Duration.ofHours(2),
+            Duration.ofSeconds(20),
+            Json.SERVED,
+            ClientLimits.DEFAULTS);
 
     /**
      * Checks all values.

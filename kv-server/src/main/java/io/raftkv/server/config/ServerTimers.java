@@ -12,9 +12,6 @@ import java.time.Duration;
 public record ServerTimers(Duration heartbeatInterval, Duration electionTimeout, Duration watchProgressInterval) {
     private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(50);
 
-    /** etcd's default, 10 minutes. */
-    static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
-
     /**
      * Checks both values.
      *

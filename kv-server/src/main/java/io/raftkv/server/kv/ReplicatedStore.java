@@ -24,7 +24,6 @@ import io.raftkv.server.proto.ClaimMember;
 import io.raftkv.server.proto.ClaimMemberAnswer;
 import io.raftkv.server.proto.InternalRequest;
 import io.raftkv.server.proto.MemberAttributes;
-import io.raftkv.server.proto.OpenSession;
 import io.raftkv.server.rights.Access;
 import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.KvResult;

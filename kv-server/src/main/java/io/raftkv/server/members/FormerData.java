@@ -4,6 +4,7 @@ import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import org.slf4j.Logger;
@@ -144,11 +144,7 @@ public record FormerData(Path dataDir, Kind kind, Path aside) {
     private void deleteEarlier() throws IOException {
         try (var earlier = Files.newDirectoryStream(dataDir, kind.word() + "-" + ANY_TIMESTAMP)) {
             for (var directory : earlier) {
-                try (var files = Files.walk(directory)) {
-                    for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                        Files.delete(file);
-                    }
-                }
+                DirectoryTree.delete(directory);
             }
         }
     }

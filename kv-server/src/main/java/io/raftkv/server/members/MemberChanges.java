@@ -13,9 +13,7 @@ import io.raftkv.server.rights.Caller;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the members of the cluster. Requests are checked against the current members first, to return the error

@@ -6,7 +6,9 @@ import io.raftkv.client.proto.mvccpb.KeyValue;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.Space;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,4 +200,51 @@ public record RangeReader(Cursor cursor, long revision, long compactedRevision, 
      */
     public record RangePart(
             RangeResponse response, long revision, @Nullable RangeRequest rest) {}
+
+    /**
+     * Selects the versions for the response to a sorted or filtered Range: the first ones in the requested order. Never
+     * holds more versions in memory than the limit of the request.
+     */
+    private static final class SelectedVersions {
+        private final PriorityQueue<StoredVersion> lastFirst;
+        private final long limit;
+        private final ResponseSize answer;
+        private long found;
+        private long bytes;
+        private long bytesTaken;
+
+        SelectedVersions(RangeRequest request, ResponseSize answer) {
+            this.lastFirst = new PriorityQueue<>(RangeOrder.of(request).reversed());
+            this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+            this.answer = answer;
+        }
+
+        void add(StoredVersion version) {
+            found++;
+            lastFirst.add(version);
+            bytes += ResponseSize.sizeOf(version);
+            if (lastFirst.size() > limit) {
+                bytes -= ResponseSize.sizeOf(lastFirst.remove());
+            }
+            if (bytes > bytesTaken) {
+                answer.add(bytes - bytesTaken);
+                bytesTaken = bytes;
+            }
+        }
+
+        /** Whether the limit left out some versions. */
+        boolean hasMore() {
+            return found > limit;
+        }
+
+        /** Removes and returns the versions in the requested order. */
+        List<StoredVersion> take() {
+            List<StoredVersion> sorted = new ArrayList<>(lastFirst.size());
+            while (!lastFirst.isEmpty()) {
+                sorted.add(lastFirst.remove());
+            }
+            Collections.reverse(sorted);
+            return sorted;
+        }
+    }
 }

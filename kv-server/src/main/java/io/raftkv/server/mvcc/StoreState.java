@@ -69,7 +69,7 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
     public static final long NEVER_COMPACTED = -1;
 
     /** The empty store. */
-    public static final StoreState EMPTY = new StoreState(1, NEVER_COMPACTED, 0);
+    public static final StoreState EMPTY = new StoreState(1, NEVER_COMPACTED, 0, Format.KEYS);
 
     public static final byte[] KEY = "state".getBytes(StandardCharsets.US_ASCII);
 
@@ -88,11 +88,6 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
         return index == 0
                 ? this
                 : new StoreState(revision, compactedRevision, appliedIndex, format.atLeast(Format.AUTH), index);
-    }
-
-    /** The state of a store that has only ever contained keys. */
-    public StoreState(long revision, long compactedRevision, long appliedIndex) {
-        this(revision, compactedRevision, appliedIndex, Format.KEYS);
     }
 
     /**

@@ -12,12 +12,15 @@ import io.raftkv.server.state.MvccStore;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -170,7 +173,7 @@ final class OpenWatches {
             new Access(store.auth(), caller).requireRead(selection.keys());
             return "";
         } catch (KvException refused) {
-            return GoError.text(refused.error());
+            return asGoError(refused.error());
         }
     }
 
@@ -240,5 +243,16 @@ final class OpenWatches {
         limits.shared().add(-watch.sizeInBytes());
         count.decrementAndGet();
         whenRemoved.accept(watch);
+    }
+
+    /**
+     * Writes an error as gRPC for Go prints it. etcd's Go client compares this text, to decide whether a refused watch
+     * needs a new token.
+     */
+    private static String asGoError(KvError error) {
+        var code = Stream.of(error.statusCode().split("_", -1))
+                .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining());
+        return "rpc error: code = " + code + " desc = " + error.text();
     }
 }

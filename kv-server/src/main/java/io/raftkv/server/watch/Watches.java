@@ -30,8 +30,7 @@ public final class Watches implements AutoCloseable {
      * @param progressInterval the interval of the progress reports for idle watches that request them
      * @param maxFragmentBytes the size of a fragment, for clients that accept fragments
      */
-    public record Settings(Duration progressInterval, int maxFragmentBytes, Limits limits) {
-    }
+    public record Settings(Duration progressInterval, int maxFragmentBytes, Limits limits) {}
 
     /**
      * How many watches may be open. Further ones are refused.
@@ -41,8 +40,7 @@ public final class Watches implements AutoCloseable {
      * @param bytes the approximate memory of all watches
      * @param shared a further limit for their memory, which also counts the watches of other keyspaces
      */
-    public record Limits(int watches, int watchesPerConnection, long bytes, WatchMemory shared) {
-    }
+    public record Limits(int watches, int watchesPerConnection, long bytes, WatchMemory shared) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
 

@@ -1,7 +1,5 @@
 package io.raftkv.server.api;
 
-import io.raftkv.server.proto.OpenSession;
-import io.raftkv.server.proto.InternalRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +12,8 @@ import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.server.SimulatedMember;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SessionTicket;
+import io.raftkv.server.proto.InternalRequest;
+import io.raftkv.server.proto.OpenSession;
 import org.junit.jupiter.api.Test;
 
 class ResponseHeadersTest {
@@ -28,8 +28,9 @@ class ResponseHeadersTest {
         member.store().respondWith(HEADERS::at);
         var put = RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(KEY));
         var txn = TxnRequest.newBuilder().addSuccess(put).build();
-        var open = InternalRequest.newBuilder().setOpenSession(OpenSession.newBuilder().setId(5));
-member.await(store.propose(open.build(), OpenSession.class));
+        var open = InternalRequest.newBuilder()
+                .setOpenSession(OpenSession.newBuilder().setId(5));
+        member.await(store.propose(open.build(), OpenSession.class));
 
         for (int attempt = 0; attempt < 2; attempt++) {
             var response = member.await(store.in(new SessionTicket(5, 1, 0)).txn(txn));

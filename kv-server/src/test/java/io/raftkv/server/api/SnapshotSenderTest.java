@@ -1,6 +1,5 @@
 package io.raftkv.server.api;
 
-import java.util.concurrent.CompletableFuture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -30,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +61,11 @@ class SnapshotSenderTest {
 
     private void send(Duration maxPause) {
         new SnapshotSender(store, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "3.7.0", maxPause, registry)
-                .send(call, memory(), CompletableFuture.completedFuture(SnapshotSender.Currency.CONFIRMED), currency -> null);
+                .send(
+                        call,
+                        memory(),
+                        CompletableFuture.completedFuture(SnapshotSender.Currency.CONFIRMED),
+                        currency -> null);
     }
 
     private ResponseMemory memory() {
@@ -157,7 +161,11 @@ class SnapshotSenderTest {
 
         var second = new TestCall<SnapshotResponse>();
         new SnapshotSender(store, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "", Duration.ZERO, registry)
-                .send(second, memory(), CompletableFuture.completedFuture(SnapshotSender.Currency.CONFIRMED), currency -> null);
+                .send(
+                        second,
+                        memory(),
+                        CompletableFuture.completedFuture(SnapshotSender.Currency.CONFIRMED),
+                        currency -> null);
         assertThat(second.end()).isNull();
         time.advanceTimeBy(1, TimeUnit.MINUTES);
         time.runPendingTasks();

@@ -1,6 +1,5 @@
 package io.raftkv.server.auth;
 
-import java.security.SecureRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
@@ -11,6 +10,7 @@ import io.raftkv.server.config.TokenSettings;
 import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.proto.InternalRequest;
+import java.security.SecureRandom;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

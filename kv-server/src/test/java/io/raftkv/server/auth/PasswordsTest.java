@@ -1,12 +1,12 @@
 package io.raftkv.server.auth;
 
-import java.security.SecureRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import com.google.protobuf.ByteString;
 import io.raftkv.server.mvcc.KvException;
+import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
 
 class PasswordsTest {

@@ -116,9 +116,13 @@ class ServerCommandTest {
                         "n1",
                         Path.of("data/n1"),
                         new ServerConfig.Urls(
-                                List.of(new Url(Url.Scheme.HTTP, "0.0.0.0", 2379), new Url(Url.Scheme.HTTP, "::1", 12379)),
+                                List.of(
+                                        new Url(Url.Scheme.HTTP, "0.0.0.0", 2379),
+                                        new Url(Url.Scheme.HTTP, "::1", 12379)),
                                 List.of(new Url(Url.Scheme.HTTP, "10.0.0.1", 2379))),
-                        new ServerConfig.Urls(List.of(new Url(Url.Scheme.HTTP, "0.0.0.0", 2380)), List.of(new Url(Url.Scheme.HTTP, "10.0.0.1", 2380))),
+                        new ServerConfig.Urls(
+                                List.of(new Url(Url.Scheme.HTTP, "0.0.0.0", 2380)),
+                                List.of(new Url(Url.Scheme.HTTP, "10.0.0.1", 2380))),
                         new PeerSecurity.Plaintext(),
                         new ClientSecurity.Plaintext(),
                         ClientConnections.DEFAULTS,
@@ -127,8 +131,9 @@ class ServerCommandTest {
                                         new InitialMember("n1", new Url(Url.Scheme.HTTP, "10.0.0.1", 2380)),
                                         new InitialMember("n2", new Url(Url.Scheme.HTTP, "10.0.0.2", 2380))),
                                 "tests",
-                                ClusterStart.EXISTING, false),
-                        new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200), ServerTimers.DEFAULT_PROGRESS_INTERVAL),
+                                ClusterStart.EXISTING,
+                                false),
+                        new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200), Duration.ofMinutes(10)),
                         new RequestLimits(7, 1000, 2),
                         new ServerConfig.LogKeeping(10, 3),
                         List.of(new Url(Url.Scheme.HTTP, "localhost", 9090)),
@@ -411,7 +416,8 @@ class ServerCommandTest {
     void aHostNameMayHaveAnUnderscore() {
         assertThat(parse(Map.of(), "--listen-client-urls=http://kv_1:2379/", "--advertise-client-urls=http://[::1]:1")
                         .client())
-                .isEqualTo(new ServerConfig.Urls(List.of(new Url(Url.Scheme.HTTP, "kv_1", 2379)), List.of(new Url(Url.Scheme.HTTP, "::1", 1))));
+                .isEqualTo(new ServerConfig.Urls(
+                        List.of(new Url(Url.Scheme.HTTP, "kv_1", 2379)), List.of(new Url(Url.Scheme.HTTP, "::1", 1))));
     }
 
     @Test

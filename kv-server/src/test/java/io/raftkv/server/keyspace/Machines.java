@@ -51,8 +51,7 @@ final class Machines {
     static final Duration REPLACE_AFTER = Duration.ofSeconds(20);
 
     private static final long CLUSTER = 0xC0;
-    private static final ControlSettings SETTINGS =
-            new ControlSettings("", REPLACE_AFTER, Duration.ofSeconds(3));
+    private static final ControlSettings SETTINGS = new ControlSettings("", REPLACE_AFTER, Duration.ofSeconds(3));
 
     final Simulation simulation;
     final SimulatedCluster<KvResult> cluster;

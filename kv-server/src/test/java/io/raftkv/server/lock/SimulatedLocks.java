@@ -1,7 +1,5 @@
 package io.raftkv.server.lock;
 
-import io.raftkv.server.watch.WatchMemory;
-import io.raftkv.server.rights.Caller;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +13,8 @@ import io.raftkv.server.lease.LeaseRequests;
 import io.raftkv.server.lease.Lessor;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.KvError;
+import io.raftkv.server.rights.Caller;
+import io.raftkv.server.watch.WatchMemory;
 import io.raftkv.server.watch.Watches;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,9 @@ public final class SimulatedLocks {
                 member.store(),
                 1 << 19,
                 new Watches.Settings(
-                        Duration.ofMinutes(10), 1 << 20, new Watches.Limits(MAX_WATCHES, MAX_WATCHES, 1 << 20, WatchMemory.unlimited())),
+                        Duration.ofMinutes(10),
+                        1 << 20,
+                        new Watches.Limits(MAX_WATCHES, MAX_WATCHES, 1 << 20, WatchMemory.unlimited())),
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());
         var lessor = new Lessor(
                 member.environment(),

@@ -72,6 +72,7 @@ class PutAndDeleteTest {
     @Test
     void refusedRequestStillAdvancesTheAppliedIndex() {
         assertThatThrownBy(() -> store.put(put("a", "1").setLease(7))).isInstanceOf(KvException.class);
-        assertThat(store.store.state()).isEqualTo(new StoreState(1, StoreState.NEVER_COMPACTED, 1));
+        assertThat(store.store.state())
+                .isEqualTo(new StoreState(1, StoreState.NEVER_COMPACTED, 1, StoreState.Format.KEYS));
     }
 }

@@ -1,9 +1,9 @@
 package io.raftkv.server.observe;
 
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +56,8 @@ class PagesTest {
                 new Health("ALARM NOSPACE"),
                 Health.GOOD);
 
-        assertThat(answer(new HealthPage(failed, PATIENCE, TreeMap::new), "").body()).contains("\"failed\"");
+        assertThat(answer(new HealthPage(failed, PATIENCE, TreeMap::new), "").body())
+                .contains("\"failed\"");
     }
 
     @Test
@@ -123,7 +124,8 @@ class PagesTest {
     }
 
     private static HttpAnswer health(CompletableFuture<Health> linearizable, String query) {
-        return answer(new HealthPage(new Member(linearizable, Health.GOOD, Health.GOOD), PATIENCE, TreeMap::new), query);
+        return answer(
+                new HealthPage(new Member(linearizable, Health.GOOD, Health.GOOD), PATIENCE, TreeMap::new), query);
     }
 
     private static HttpAnswer answer(HttpPage page, String query) {

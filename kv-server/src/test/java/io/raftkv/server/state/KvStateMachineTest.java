@@ -65,7 +65,7 @@ class KvStateMachineTest {
                 .containsExactly(pair("a", "1", 2, 2, 1));
         assertThat(results.get(3).answer(DeleteRangeResponse.class).getDeleted())
                 .isEqualTo(1);
-        assertThat(store.state()).isEqualTo(new StoreState(3, 2, 9));
+        assertThat(store.state()).isEqualTo(new StoreState(3, 2, 9, StoreState.Format.KEYS));
         assertThat(machine.appliedIndex()).isEqualTo(9);
     }
 
@@ -127,7 +127,7 @@ class KvStateMachineTest {
     void storeWhoseEventsAndRevisionDoNotFitIsRefused() {
         machine.apply(List.of(entry(1, InternalRequest.newBuilder().setPut(put("a", "1")))));
         try (var transaction = memory.begin()) {
-            transaction.put(Space.META, StoreState.KEY, new StoreState(1, -1, 0).encode());
+            transaction.put(Space.META, StoreState.KEY, new StoreState(1, -1, 0, StoreState.Format.KEYS).encode());
             transaction.commit();
         }
         assertThatThrownBy(() -> new MvccStore(memory))
@@ -152,7 +152,7 @@ class KvStateMachineTest {
         crash();
         assertThat(machine.appliedIndex()).isZero();
         machine.install(5);
-        assertThat(store.state()).isEqualTo(new StoreState(4, -1, 5));
+        assertThat(store.state()).isEqualTo(new StoreState(4, -1, 5, StoreState.Format.KEYS));
         assertThat(machine.appliedIndex()).isEqualTo(5);
         assertThat(machine.durableIndex()).isEqualTo(5);
         machine.apply(List.of(entry(6, InternalRequest.newBuilder().setPut(put("c", "1")))));
@@ -202,16 +202,16 @@ class KvStateMachineTest {
         assertThatThrownBy(() -> machine.install(1))
                 .isInstanceOf(Invariants.InvariantViolation.class)
                 .hasMessageContaining("would undo applied entries");
-        receiveState(new StoreState(2, -1, 9), 9);
+        receiveState(new StoreState(2, -1, 9, StoreState.Format.KEYS), 9);
         assertThatThrownBy(() -> machine.install(9))
                 .isInstanceOf(Invariants.InvariantViolation.class)
                 .hasMessageContaining("would undo revisions");
-        assertThat(store.state()).isEqualTo(new StoreState(3, -1, 2));
+        assertThat(store.state()).isEqualTo(new StoreState(3, -1, 2, StoreState.Format.KEYS));
     }
 
     @Test
     void snapshotThatContainsAnotherIndexThanItSaysIsRefused() {
-        receiveState(new StoreState(2, -1, 9), 8);
+        receiveState(new StoreState(2, -1, 9, StoreState.Format.KEYS), 8);
         assertThatThrownBy(() -> machine.install(8))
                 .isInstanceOf(DamagedStoreException.class)
                 .hasMessageContaining("received for entry 8 contains the entries up to 9");
@@ -219,7 +219,7 @@ class KvStateMachineTest {
 
     @Test
     void snapshotWhoseEventsAndRevisionDoNotFitIsRefused() {
-        receiveState(new StoreState(7, -1, 9), 9);
+        receiveState(new StoreState(7, -1, 9, StoreState.Format.KEYS), 9);
         assertThatThrownBy(() -> machine.install(9))
                 .isInstanceOf(DamagedStoreException.class)
                 .hasMessageContaining("its revision is 7 but its newest event has revision 2");
@@ -229,7 +229,7 @@ class KvStateMachineTest {
     /** The advice for a damaged store is to rebuild it, which would be wrong here. */
     @Test
     void laterFormatOfTheStoreIsRefusedByNameAndNotTakenForDamage() {
-        byte[] later = new StoreState(2, -1, 9).encode();
+        byte[] later = new StoreState(2, -1, 9, StoreState.Format.KEYS).encode();
         later[later.length - 1] = 10;
         receiveState(later, 9);
         isRefusedAsLater(() -> machine.install(9));

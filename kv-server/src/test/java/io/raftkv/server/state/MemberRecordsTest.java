@@ -31,7 +31,7 @@ class MemberRecordsTest {
 
         remember(1, attributes(7, "http://a:1"));
 
-        assertThat(store.state()).isEqualTo(new StoreState(1, StoreState.NEVER_COMPACTED, 1));
+        assertThat(store.state()).isEqualTo(new StoreState(1, StoreState.NEVER_COMPACTED, 1, StoreState.Format.KEYS));
         assertThat(store.hash(0).hash()).isEqualTo(hash);
     }
 

@@ -67,7 +67,8 @@ final class WatchedStore {
                 new Watches.Settings(
                         PROGRESS_INTERVAL,
                         MAX_FRAGMENT_BYTES,
-                        new Watches.Limits(MAX_WATCHES, MAX_WATCHES_PER_CONNECTION, memoryBytes / 4, WatchMemory.unlimited())),
+                        new Watches.Limits(
+                                MAX_WATCHES, MAX_WATCHES_PER_CONNECTION, memoryBytes / 4, WatchMemory.unlimited())),
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());
     }
 

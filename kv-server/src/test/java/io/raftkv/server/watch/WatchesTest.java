@@ -1,6 +1,5 @@
 package io.raftkv.server.watch;
 
-import io.raftkv.server.mvcc.EventHistory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -11,6 +10,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.server.LoggedLines;
+import io.raftkv.server.mvcc.EventHistory;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

@@ -46,38 +46,20 @@ public record ServerRounds(Set<ServerKind> kinds, int rounds, String concurrency
             for (var kind : kinds) {
                 try (var servers = ComparedServers.start(kind);
                         var load = servers.load(keys)) {
-                    measurements.take(new Turn(kind, round, servers, load, samples));
+                    measurements.take(new Turn(this, kind, round, servers, load, samples));
                 }
             }
         }
         return samples;
     }
 
-    /** The servers of one kind in one round, which are running. */
-    public final class Turn {
-        private final ServerKind kind;
-        private final int round;
-        private final ComparedServers servers;
-        private final ClosedLoop load;
-        private final Samples samples;
-
-        private Turn(ServerKind kind, int round, ComparedServers servers, ClosedLoop load, Samples samples) {
-            this.kind = kind;
-            this.round = round;
-            this.servers = servers;
-            this.load = load;
-            this.samples = samples;
-        }
-
-        /** The running servers. */
-        public ComparedServers servers() {
-            return servers;
-        }
-
-        /** Clients that put and get keys. */
-        public ClosedLoop load() {
-            return load;
-        }
+    /**
+     * The servers of one kind in one round, which are running.
+     *
+     * @param load clients that put and get keys
+     */
+    public record Turn(
+            ServerRounds all, ServerKind kind, int round, ComparedServers servers, ClosedLoop load, Samples samples) {
 
         /** Measures a load and what the servers use meanwhile, adds the sample, and prints it. */
         public void measure(Case of, Load measured) throws InterruptedException {
@@ -86,7 +68,7 @@ public record ServerRounds(Set<ServerKind> kinds, int rounds, String concurrency
             var sample = new Sample(
                     kind.title(), of, round, measurement, servers.use().since(before));
             samples.add(sample);
-            System.err.println(sample.progress(rounds, concurrencyTitle));
+            System.err.println(sample.progress(all.rounds, all.concurrencyTitle));
         }
     }
 }

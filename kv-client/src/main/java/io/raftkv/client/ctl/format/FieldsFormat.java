@@ -13,11 +13,9 @@ import io.raftkv.client.LeaseListResult;
 import io.raftkv.client.LeaseRevokeResult;
 import io.raftkv.client.LeaseTimeToLiveResult;
 import io.raftkv.client.Member;
-import io.raftkv.client.MemberAddResult;
 import io.raftkv.client.MemberList;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.Names;
-import io.raftkv.client.OpResult;
 import io.raftkv.client.Permissions;
 import io.raftkv.client.PutResult;
 import io.raftkv.client.TxnResult;
@@ -30,15 +28,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** One line for each field of a response, {@code "Name" : value}, as etcdctl prints them. Keys and values are quoted. */
-public final class FieldsFormat implements OutputFormat {
-    private final PrintStream out;
-    private final ByteFormat text;
-
-    public FieldsFormat(PrintStream out, ByteFormat text) {
-        this.out = out;
-        this.text = text;
-    }
-
+public record FieldsFormat(PrintStream out, ByteFormat text) implements OutputFormat {
     @Override
     public void get(Iterable<GetResult> pages, Shown shown) {
         var rest = pages.iterator();
@@ -72,30 +62,13 @@ public final class FieldsFormat implements OutputFormat {
     public void txn(TxnResult result) {
         header(result.header());
         field("Succeeded", result.succeeded());
-        for (OpResult each : result.results()) {
-            switch (each) {
-                case GetResult get -> get(get, Shown.PAIRS);
-                case PutResult put -> put(put);
-                case DeleteResult delete -> delete(delete);
-                case TxnResult txn -> txn(txn);
-            }
-        }
+        result.results().forEach(this::result);
     }
 
     @Override
     public void members(MemberList result) {
         header(result.header());
         result.members().forEach(this::member);
-    }
-
-    @Override
-    public void added(MemberAddResult result, String name) {
-        members(new MemberList(result.header(), result.members()));
-    }
-
-    @Override
-    public void changed(String done, MemberList result) {
-        members(result);
     }
 
     @Override

@@ -33,15 +33,7 @@ import java.util.Objects;
  * One line of JSON with etcdctl's field names; keys and values are in Base64. As in etcdctl, {@link ByteFormat#HEX} applies only
  * to the ids in responses about members.
  */
-public final class JsonFormat implements OutputFormat {
-    private final PrintStream out;
-    private final ByteFormat text;
-
-    public JsonFormat(PrintStream out, ByteFormat text) {
-        this.out = out;
-        this.text = text;
-    }
-
+public record JsonFormat(PrintStream out, ByteFormat text) implements OutputFormat {
     @Override
     public void get(Iterable<GetResult> pages, Shown shown) {
         var rest = pages.iterator();
@@ -89,11 +81,6 @@ public final class JsonFormat implements OutputFormat {
         line(EtcdJson.of(json -> json.object("header", header -> writeWithIds(header, result.header()))
                 .object("member", member -> write(member, result.member()))
                 .objects("members", result.members(), this::write)));
-    }
-
-    @Override
-    public void changed(String done, MemberList result) {
-        members(result);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.raftkv.client.LeaseTimeToLiveResult;
 import io.raftkv.client.MemberAddResult;
 import io.raftkv.client.MemberList;
 import io.raftkv.client.Names;
+import io.raftkv.client.OpResult;
 import io.raftkv.client.Permissions;
 import io.raftkv.client.PutResult;
 import io.raftkv.client.TxnResult;
@@ -53,16 +54,30 @@ public interface OutputFormat {
 
     void txn(TxnResult result);
 
+    /** The result of one operation of a transaction. */
+    default void result(OpResult result) {
+        switch (result) {
+            case GetResult get -> get(get, Shown.PAIRS);
+            case PutResult put -> put(put);
+            case DeleteResult delete -> delete(delete);
+            case TxnResult txn -> txn(txn);
+        }
+    }
+
     void members(MemberList result);
 
-    void added(MemberAddResult result, String name);
+    default void added(MemberAddResult result, String name) {
+        members(new MemberList(result.header(), result.members()));
+    }
 
     /**
      * The result of a membership change.
      *
      * @param done a sentence that describes the change
      */
-    void changed(String done, MemberList result);
+    default void changed(String done, MemberList result) {
+        members(result);
+    }
 
     void status(List<EndpointStatus> statuses, Columns columns);
 

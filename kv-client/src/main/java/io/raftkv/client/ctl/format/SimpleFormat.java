@@ -29,15 +29,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Prints the key and the value of a pair on separate lines, and members and statuses as comma-separated lines. */
-public final class SimpleFormat implements OutputFormat {
-    private final PrintStream out;
-    private final ByteFormat text;
-
-    public SimpleFormat(PrintStream out, ByteFormat text) {
-        this.out = out;
-        this.text = text;
-    }
-
+public record SimpleFormat(PrintStream out, ByteFormat text) implements OutputFormat {
     @Override
     public void get(Iterable<GetResult> pages, Shown shown) {
         for (var page : pages) {
@@ -68,12 +60,7 @@ public final class SimpleFormat implements OutputFormat {
         line(result.succeeded() ? "SUCCESS" : "FAILURE");
         for (OpResult each : result.results()) {
             line("");
-            switch (each) {
-                case GetResult get -> get(get, Shown.PAIRS);
-                case PutResult put -> put(put);
-                case DeleteResult delete -> delete(delete);
-                case TxnResult txn -> txn(txn);
-            }
+            result(each);
         }
     }
 

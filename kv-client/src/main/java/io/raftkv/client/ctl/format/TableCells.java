@@ -5,45 +5,46 @@ import io.raftkv.client.KeyRange;
 import io.raftkv.client.KeyValue;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
+import io.raftkv.client.ctl.format.OutputFormat.Columns;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The table cells of a member, a status or a pair. */
 public final class TableCells {
     static final List<String> MEMBER = List.of("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER");
-    private static final List<String> STATUS = List.of(
-            "ENDPOINT",
-            "ID",
-            "VERSION",
-            "DB SIZE",
-            "IS LEADER",
-            "IS LEARNER",
-            "RAFT TERM",
-            "RAFT INDEX",
-            "RAFT APPLIED INDEX",
-            "ERRORS");
-    private static final List<String> WHOLE_STATUS = List.of(
-            "ENDPOINT",
-            "ID",
-            "VERSION",
-            "STORAGE VERSION",
-            "DB SIZE",
-            "IN USE",
-            "PERCENTAGE NOT IN USE",
-            "QUOTA",
-            "IS LEADER",
-            "IS LEARNER",
-            "RAFT TERM",
-            "RAFT INDEX",
-            "RAFT APPLIED INDEX",
-            "ERRORS",
-            "DOWNGRADE TARGET VERSION",
-            "DOWNGRADE ENABLED");
     static final List<String> HASH = List.of("ENDPOINT", "HASH", "HASH REVISION");
     static final List<String> PAIR = List.of("KEY", "VALUE", "CREATE REVISION", "MOD REVISION", "VERSION", "LEASE");
 
     private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
     private static final ByteString SPACE = ByteString.copyFromUtf8(" ");
+
+    /** A column of a status, after that of the endpoint. */
+    private record Column(String heading, Columns shownIn, Function<MemberStatus, Object> cell) {}
+
+    private static final List<Column> STATUS = List.of(
+            new Column(
+                    "ID",
+                    Columns.MAIN,
+                    status -> Long.toHexString(status.header().memberId())),
+            new Column("VERSION", Columns.MAIN, MemberStatus::version),
+            new Column("STORAGE VERSION", Columns.ALL, MemberStatus::storageVersion),
+            new Column("DB SIZE", Columns.MAIN, status -> Sizes.of(status.dbSize())),
+            new Column("IN USE", Columns.ALL, status -> Sizes.of(status.dbSizeInUse())),
+            new Column("PERCENTAGE NOT IN USE", Columns.ALL, status -> percentageNotInUse(status) + "%"),
+            new Column("QUOTA", Columns.ALL, status -> Sizes.of(status.dbSizeQuota())),
+            new Column("IS LEADER", Columns.MAIN, MemberStatus::isLeader),
+            new Column("IS LEARNER", Columns.MAIN, status -> status.role() == Member.Role.LEARNER),
+            new Column("RAFT TERM", Columns.MAIN, status -> Long.toUnsignedString(status.raftTerm())),
+            new Column("RAFT INDEX", Columns.MAIN, status -> Long.toUnsignedString(status.raftIndex())),
+            new Column("RAFT APPLIED INDEX", Columns.MAIN, status -> Long.toUnsignedString(status.raftAppliedIndex())),
+            new Column("ERRORS", Columns.MAIN, status -> String.join(", ", status.errors())),
+            new Column("DOWNGRADE TARGET VERSION", Columns.ALL, MemberStatus::downgradeTarget),
+            new Column(
+                    "DOWNGRADE ENABLED",
+                    Columns.ALL,
+                    status -> !status.downgradeTarget().isEmpty()));
 
     private TableCells() {}
 
@@ -58,56 +59,24 @@ public final class TableCells {
     }
 
     /** The headings of a status. */
-    static List<String> headings(OutputFormat.Columns columns) {
-        return switch (columns) {
-            case MAIN -> STATUS;
-            case ALL -> WHOLE_STATUS;
-        };
+    static List<String> headings(Columns columns) {
+        return row("ENDPOINT", columns, Column::heading);
     }
 
-    public static List<String> of(EndpointStatus status, OutputFormat.Columns columns) {
+    public static List<String> of(EndpointStatus status, Columns columns) {
         return switch (status) {
-            case EndpointStatus.Answered answered when columns == OutputFormat.Columns.ALL -> whole(answered);
-            case EndpointStatus.Answered answered -> of(answered);
+            case EndpointStatus.Answered answered ->
+                row(answered.endpoint().toString(), columns, column -> column.cell.apply(answered.status()));
             case EndpointStatus.Failed failed ->
                 List.of(failed.endpoint().toString(), "", "", "", "", "", "", "", "", failed.reason());
         };
     }
 
-    private static List<String> of(EndpointStatus.Answered answered) {
-        MemberStatus status = answered.status();
-        return List.of(
-                answered.endpoint().toString(),
-                Long.toHexString(status.header().memberId()),
-                status.version(),
-                Sizes.of(status.dbSize()),
-                Boolean.toString(status.isLeader()),
-                Boolean.toString(status.role() == Member.Role.LEARNER),
-                Long.toUnsignedString(status.raftTerm()),
-                Long.toUnsignedString(status.raftIndex()),
-                Long.toUnsignedString(status.raftAppliedIndex()),
-                String.join(", ", status.errors()));
-    }
-
-    private static List<String> whole(EndpointStatus.Answered answered) {
-        MemberStatus status = answered.status();
-        return List.of(
-                answered.endpoint().toString(),
-                Long.toHexString(status.header().memberId()),
-                status.version(),
-                status.storageVersion(),
-                Sizes.of(status.dbSize()),
-                Sizes.of(status.dbSizeInUse()),
-                percentageNotInUse(status) + "%",
-                Sizes.of(status.dbSizeQuota()),
-                Boolean.toString(status.isLeader()),
-                Boolean.toString(status.role() == Member.Role.LEARNER),
-                Long.toUnsignedString(status.raftTerm()),
-                Long.toUnsignedString(status.raftIndex()),
-                Long.toUnsignedString(status.raftAppliedIndex()),
-                String.join(", ", status.errors()),
-                status.downgradeTarget(),
-                Boolean.toString(!status.downgradeTarget().isEmpty()));
+    private static List<String> row(String first, Columns columns, Function<Column, Object> cell) {
+        var shown = STATUS.stream().filter(column -> columns == Columns.ALL || column.shownIn == Columns.MAIN);
+        return Stream.concat(Stream.of(first), shown.map(cell))
+                .map(Object::toString)
+                .toList();
     }
 
     private static int percentageNotInUse(MemberStatus status) {

@@ -11,10 +11,8 @@ import io.raftkv.client.LeaseKeepAliveResult;
 import io.raftkv.client.LeaseListResult;
 import io.raftkv.client.LeaseRevokeResult;
 import io.raftkv.client.LeaseTimeToLiveResult;
-import io.raftkv.client.MemberAddResult;
 import io.raftkv.client.MemberList;
 import io.raftkv.client.Names;
-import io.raftkv.client.OpResult;
 import io.raftkv.client.Permissions;
 import io.raftkv.client.PutResult;
 import io.raftkv.client.TxnResult;
@@ -30,17 +28,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Prints all results as tables. */
-public final class TableFormat implements OutputFormat {
+public record TableFormat(PrintStream out, ByteFormat text) implements OutputFormat {
     private static final List<String> EVENT =
             Stream.concat(Stream.of("EVENT"), TableCells.PAIR.stream()).toList();
-
-    private final PrintStream out;
-    private final ByteFormat text;
-
-    public TableFormat(PrintStream out, ByteFormat text) {
-        this.out = out;
-        this.text = text;
-    }
 
     @Override
     public void get(Iterable<GetResult> pages, Shown shown) {
@@ -75,29 +65,12 @@ public final class TableFormat implements OutputFormat {
     @Override
     public void txn(TxnResult result) {
         row(List.of("RESULT"), result.succeeded() ? "SUCCESS" : "FAILURE");
-        for (OpResult each : result.results()) {
-            switch (each) {
-                case GetResult get -> get(get, Shown.PAIRS);
-                case PutResult put -> put(put);
-                case DeleteResult delete -> delete(delete);
-                case TxnResult txn -> txn(txn);
-            }
-        }
+        result.results().forEach(this::result);
     }
 
     @Override
     public void members(MemberList result) {
         rows(TableCells.MEMBER, result.members(), TableCells::of);
-    }
-
-    @Override
-    public void added(MemberAddResult result, String name) {
-        members(new MemberList(result.header(), result.members()));
-    }
-
-    @Override
-    public void changed(String done, MemberList result) {
-        members(result);
     }
 
     @Override

@@ -1,13 +1,20 @@
 package io.raftkv.server.store.memory;
 
 import io.raftkv.raft.snapshot.Snapshot;
+import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
+import io.raftkv.server.store.ContentsFile;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -149,5 +156,36 @@ public final class MemoryStore implements OrderedStore {
         long bytes() {
             return meta.bytes() + keys.bytes() + revisions.bytes();
         }
+    }
+
+    /**
+     * A snapshot of a {@link MemoryStore}, which consists of one file.
+     *
+     * @param manifest describes the file
+     * @param file a {@link ContentsFile}
+     */
+    private record MemorySnapshot(SnapshotManifest manifest, ByteBuffer file) implements Snapshot {
+
+        static MemorySnapshot of(MemoryStore.Contents contents, long id, long lastIncludedIndex) {
+            var bytes = new ByteArrayOutputStream();
+            try {
+                ContentsFile.write(new MemoryView(contents), bytes);
+            } catch (IOException e) {
+                throw new UncheckedIOException("could not write to an array", e);
+            }
+            var file = ByteBuffer.wrap(bytes.toByteArray());
+            var files = List.of(new SnapshotFile("contents", file.limit()));
+            return new MemorySnapshot(new SnapshotManifest(id, lastIncludedIndex, files), file);
+        }
+
+        @Override
+        public void read(long offset, ByteBuffer target) {
+            int length = target.remaining();
+            target.put(target.position(), file, Math.toIntExact(offset), length);
+            target.position(target.position() + length);
+        }
+
+        @Override
+        public void close() {}
     }
 }

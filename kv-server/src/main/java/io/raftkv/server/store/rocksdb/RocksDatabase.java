@@ -1,6 +1,7 @@
 package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -106,7 +108,7 @@ final class RocksDatabase {
             return new RocksDatabase(directory, tuning, db, families);
         } catch (RocksDBException e) {
             tuning.close();
-            throw RocksErrors.failed(directory, "open", e);
+            throw failed(directory, "open", e);
         }
     }
 
@@ -273,7 +275,7 @@ final class RocksDatabase {
     }
 
     StorageException failed(String what, RocksDBException e) {
-        return RocksErrors.failed(directory, what, e);
+        return failed(directory, what, e);
     }
 
     /** RocksDB requires a column family named default; the smallest space uses it. */
@@ -283,5 +285,25 @@ final class RocksDatabase {
             case KEYS -> RocksTuning.name("keys");
             case REVISIONS -> RocksTuning.name("revisions");
         };
+    }
+
+    /**
+     * The exception for an error of RocksDB, with a message for operators.
+     *
+     * @param what the failed action
+     */
+    private static StorageException failed(Path directory, String what, RocksDBException e) {
+        String failure = "the store in " + directory + " failed to " + what + ": " + e.getMessage();
+        Status status = e.getStatus();
+        if (status != null && status.getCode() == Status.Code.Corruption) {
+            return new DamagedStoreException(failure + "; its files are damaged", e);
+        }
+        return new StorageException(failure + "; " + advice(status), e);
+    }
+
+    private static String advice(@Nullable Status status) {
+        return status != null && status.getSubCode() == Status.SubCode.NoSpace
+                ? "the disk is full; free some space, then restart"
+                : "check the disk and the directory's permissions, then restart";
     }
 }

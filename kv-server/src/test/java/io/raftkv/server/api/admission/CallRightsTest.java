@@ -146,8 +146,9 @@ class CallRightsTest {
     @BeforeAll
     static void start() throws IOException {
         var ports = FreePorts.pick(3);
-        var clientUrls =
-                List.of(new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(0)), new Url(Url.Scheme.HTTPS, "127.0.0.1", ports.get(2)));
+        var clientUrls = List.of(
+                new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(0)),
+                new Url(Url.Scheme.HTTPS, "127.0.0.1", ports.get(2)));
         trust(FORMER, DELETED, EXPIRED);
         SERVER.write(directory.resolve("server.pem"), directory.resolve("server.key"));
         var accepted = new ClientSecurity.AcceptedClients(directory.resolve("ca.pem"), Optional.empty(), List.of());
@@ -164,8 +165,9 @@ class CallRightsTest {
                         Optional.of(accepted),
                         TlsOptions.DEFAULTS),
                 ClientConnections.DEFAULTS,
-                new InitialCluster(List.of(new InitialMember("n1", peerUrls.getFirst())), "token", ClusterStart.NEW, false),
-                new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200), ServerTimers.DEFAULT_PROGRESS_INTERVAL),
+                new InitialCluster(
+                        List.of(new InitialMember("n1", peerUrls.getFirst())), "token", ClusterStart.NEW, false),
+                new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200), Duration.ofMinutes(10)),
                 RequestLimits.DEFAULTS,
                 ServerConfig.LogKeeping.DEFAULTS,
                 List.of(),

@@ -304,7 +304,7 @@ class ClientPortsTest {
                 new ClientSecurity.Plaintext(),
                 ClientConnections.DEFAULTS,
                 new InitialCluster(List.of(new InitialMember("n1", peer.getFirst())), "token", ClusterStart.NEW, false),
-                new ServerTimers(Duration.ofMillis(100), Duration.ofSeconds(1), ServerTimers.DEFAULT_PROGRESS_INTERVAL),
+                new ServerTimers(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofMinutes(10)),
                 new RequestLimits(128, maxRequestBytes, 1),
                 ServerConfig.LogKeeping.DEFAULTS,
                 List.of(new Url(Url.Scheme.HTTP, "localhost", 0)),
