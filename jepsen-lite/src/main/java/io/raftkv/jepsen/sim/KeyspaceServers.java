@@ -288,11 +288,6 @@ final class KeyspaceServers implements Servers<Attempt> {
                 .findFirst();
     }
 
-    @Override
-    public void setPaused(List<Long> ids, boolean paused) {
-        first.setPaused(ids, paused);
-    }
-
     /** Machines stay drained, so that the end of the run shows whether they are empty. */
     @Override
     public void heal() {

@@ -151,7 +151,7 @@ final class Recovery {
     private Verdict.@Nullable Invalid serviceWithout(long absent) {
         Fault fault = failureOf(new Target.Server(absent));
         injector.inject(fault);
-        servers.setPaused(List.of(absent), fault instanceof Fault.Pause);
+
         var refusal = serviceOf(
                 cluster().ids().stream().filter(id -> id != absent).toList(),
                 servers::probe,

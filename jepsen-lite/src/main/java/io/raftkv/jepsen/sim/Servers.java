@@ -69,9 +69,6 @@ interface Servers<A extends Invocation> {
     /** Starts extra clients that ask one server as long as it runs, so that the log of a leader that is cut off grows. */
     default void addLoyalClients(int requestsPerSecond) {}
 
-    /** Suspends or resumes the services of these servers. The cluster does the same with their nodes. */
-    default void setPaused(List<Long> ids, boolean paused) {}
-
     /** Ends all such faults that are in force. */
     void heal();
 

@@ -63,14 +63,6 @@ final class SimulatedMachine {
     /** How long a read waits for a write to come in the middle of. */
     private static final Duration NEXT_WRITE = Duration.ofMillis(20);
 
-    private static final ServerInterceptor NO_OBSERVER = new ServerInterceptor() {
-        @Override
-        public <Q, A> ServerCall.Listener<Q> interceptCall(
-                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            return next.startCall(call, headers);
-        }
-    };
-
     private final SimulatedProcess process;
     private final BooleanSupplier interleavesReads;
     private final Tokens tokens = Tokens.of(AUTH.tokens());
@@ -114,7 +106,8 @@ final class SimulatedMachine {
                 STREAMS,
                 ServerConfig.Upkeep.DEFAULTS,
                 AUTH);
-        this.first = Replica.open(settings, resources(new Lifecycle(), tokens, NO_OBSERVER, null), node, store);
+        this.first = Replica.open(
+                settings, resources(new Lifecycle(), tokens, SimulatedMachine::unobserved, null), node, store);
         var table = new RoutingTable(config.clusterId(), List.of(), first.withCatalog());
         var forwarder = new Forwarder(
                 table,
@@ -123,7 +116,7 @@ final class SimulatedMachine {
                 process::nanoTime,
                 process::after,
                 config.raft().electionTimeout());
-        var routes = new Routes("", first.serve(), table, local, forwarder, NO_OBSERVER);
+        var routes = new Routes("", first.serve(), table, local, forwarder, SimulatedMachine::unobserved);
         this.clientPort =
                 Port.of(this::executeCall, routes.services(null).stream().map(RequestReader::of));
         this.peerPort = Port.of(
@@ -164,6 +157,11 @@ final class SimulatedMachine {
                 observer,
                 new CompositeMeterRegistry(),
                 hosting);
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> unobserved(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return next.startCall(call, headers);
     }
 
     private void executeCall(Runnable step) {

@@ -3,7 +3,7 @@ package io.raftkv.jepsen.sim;
 import io.raftkv.raft.node.Loop;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.Scheduler;
-import io.raftkv.raft.sim.SimulatedClock;
+import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,42 +18,39 @@ import java.util.random.RandomGenerator;
  * clock, and do nothing while the process is paused.
  */
 final class SimulatedProcess implements Scheduler, Executor {
-    private static final long MIN_WAKE_UP_NANOS = 5_000;
-    private static final long MAX_WAKE_UP_NANOS = 200_000;
-
-    /**
-     * The maximum time between two checks of the clock. A loop cannot rely on its deadline alone, because a fault may
-     * set the clock.
-     */
-    private static final long LONGEST_SLEEP_NANOS = Duration.ofMillis(100).toNanos();
-
     private final Simulation simulation;
     private final RandomGenerator random;
-    private final SimulatedClock clock;
+    private final Scheduler server;
     private final BooleanSupplier isAlive;
-    private final List<Runnable> held = new ArrayList<>();
-    private boolean isPaused;
+    private final BooleanSupplier isPaused;
 
-    /** @param isAlive whether the server has not stopped since this start */
-    SimulatedProcess(Simulation simulation, RandomGenerator random, SimulatedClock clock, BooleanSupplier isAlive) {
+    /** The tasks that became due during a pause, and the loop that runs them, in order, once loops run again. */
+    private final List<Runnable> held = new ArrayList<>();
+
+    private final Loop resumption;
+
+    /** @param isAlive whether the running server {@code id} has not stopped since this start */
+    SimulatedProcess(
+            Simulation simulation,
+            RandomGenerator random,
+            SimulatedCluster<?> cluster,
+            long id,
+            BooleanSupplier isAlive) {
         this.simulation = simulation;
         this.random = random;
-        this.clock = clock;
+        this.server = cluster.environment(id);
         this.isAlive = isAlive;
+        this.isPaused = () -> cluster.isPaused(id);
+        this.resumption = server.newLoop("held tasks", now -> {
+            held.forEach(Runnable::run); // they can only schedule further ones
+            held.clear();
+            return LoopBody.WHEN_WOKEN;
+        });
+        resumption.start();
     }
 
-    /** Whether the server has not stopped since this start. */
     boolean isAlive() {
         return isAlive.getAsBoolean();
-    }
-
-    /** Suspends or resumes the process. */
-    void setPaused(boolean paused) {
-        isPaused = paused;
-        if (!paused) {
-            held.forEach(this::execute);
-            held.clear();
-        }
     }
 
     /** Runs a task as the next event, or when the process is resumed, or never if it has ended. */
@@ -71,8 +68,9 @@ final class SimulatedProcess implements Scheduler, Executor {
 
     private void schedule(long nanos, Runnable task) {
         simulation.schedule(nanos, () -> {
-            if (isPaused) {
+            if (isAlive() && (isPaused.getAsBoolean() || !held.isEmpty())) {
                 held.add(task);
+                resumption.wake();
             } else if (isAlive()) {
                 task.run();
             }
@@ -81,7 +79,7 @@ final class SimulatedProcess implements Scheduler, Executor {
 
     @Override
     public long nanoTime() {
-        return clock.nanoTime();
+        return server.nanoTime();
     }
 
     @Override
@@ -91,70 +89,6 @@ final class SimulatedProcess implements Scheduler, Executor {
 
     @Override
     public Loop newLoop(String name, LoopBody body) {
-        return new ServiceLoop(body);
-    }
-
-    private final class ServiceLoop implements Loop {
-        private static final long NEVER = Long.MAX_VALUE;
-
-        private final LoopBody body;
-        private boolean isOpen = true;
-        private boolean isAwake;
-
-        /** The time at which the body wants to run, by the server's clock. */
-        private long deadline = LoopBody.WHEN_WOKEN;
-
-        /** The virtual time of the next check. Checks that were scheduled for other times have no effect. */
-        private long nextLook = NEVER;
-
-        ServiceLoop(LoopBody body) {
-            this.body = body;
-        }
-
-        @Override
-        public void start() {
-            wake();
-        }
-
-        @Override
-        public void wake() {
-            if (!isAwake) {
-                isAwake = true;
-                lookAfter(random.nextLong(MIN_WAKE_UP_NANOS, MAX_WAKE_UP_NANOS));
-            }
-        }
-
-        @Override
-        public void close() {
-            isOpen = false;
-        }
-
-        private void lookAfter(long nanos) {
-            long time = simulation.now() + nanos;
-            if (time < nextLook) {
-                nextLook = time;
-                simulation.schedule(nanos, () -> {
-                    if (nextLook == time) {
-                        nextLook = NEVER;
-                        look();
-                    }
-                });
-            }
-        }
-
-        private void look() {
-            if (!isOpen || !isAlive.getAsBoolean()) {
-                return;
-            }
-            if (!isPaused && (isAwake || clock.nanoTime() >= deadline)) {
-                isAwake = false;
-                deadline = body.run(clock.nanoTime());
-            }
-            if (isPaused) {
-                lookAfter(LONGEST_SLEEP_NANOS);
-            } else if (deadline != LoopBody.WHEN_WOKEN) {
-                lookAfter(Math.clamp(deadline - clock.nanoTime(), 0, LONGEST_SLEEP_NANOS));
-            }
-        }
+        return server.newLoop(name, body);
     }
 }

@@ -221,11 +221,6 @@ public final class SimulatedRun<A extends Invocation> {
 
     private void carryOut(Step step) {
         BooleanSupplier tookEffect = TookEffect.on(cluster(), step.fault());
-        switch (step.fault()) {
-            case Fault.Pause(var target) -> servers.setPaused(target.in(cluster()), true);
-            case Fault.Resume(var target) -> servers.setPaused(target.in(cluster()), false);
-            default -> {}
-        }
         injector.inject(step.fault());
         restoreLinkFaults(step.fault());
         if (step.fault() instanceof Fault.OfService fault) {

@@ -128,9 +128,9 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     private StateMachine<KvResult> stateMachineOf(long server, Disk disk) {
-        MemoryStore memory = memories.computeIfAbsent(server, id -> new MemoryStore());
+        MemoryStore memory = memories.computeIfAbsent(server, id -> new MemoryStore(() -> beforeStep(id)));
         memory.crash();
-        var store = new MvccStore(new InterleavedStore(memory, () -> beforeStep(server)), build.storeLimits());
+        var store = new MvccStore(memory, build.storeLimits());
         stores.put(server, store);
         var usual = new KvStateMachine(store, randomOf("snapshots of S" + server));
         var stateMachine = new DefragmentedStateMachine(build.stateMachine(usual, store));
@@ -163,7 +163,7 @@ public final class SimulatedServers implements Servers<Attempt> {
         return machines.computeIfAbsent(server, id -> {
             MvccStore store = storeOf(id);
             var process = new SimulatedProcess(
-                    simulation, randomOf("services of S" + id), cluster.clock(id), () -> isAlive(id, store));
+                    simulation, randomOf("services of S" + id), cluster, id, () -> isAlive(id, store));
             return new SimulatedMachine(
                     process,
                     Objects.requireNonNull(configs.get(id)),
@@ -290,8 +290,7 @@ public final class SimulatedServers implements Servers<Attempt> {
         Collections.rotate(ids, -ids.indexOf(server));
         var endpoints =
                 ids.stream().map(id -> new Endpoint("server", id.intValue())).toList();
-        return KvClient.withSession(
-                KvClientConfig.of(endpoints).requestTimeout(LIBRARY_TIMEOUT), new SimulatedClients());
+        return new SimulatedClients().newClient(KvClientConfig.of(endpoints).requestTimeout(LIBRARY_TIMEOUT));
     }
 
     /** The port of an endpoint is the id of its server. */
@@ -373,12 +372,9 @@ public final class SimulatedServers implements Servers<Attempt> {
         interleavesReads = true;
     }
 
-    @Override
+    /** Pauses or resumes these servers, like {@link SimulatedCluster#pause}, which covers their services, too. */
     public void setPaused(List<Long> ids, boolean paused) {
-        ids.stream()
-                .map(machines::get)
-                .filter(Objects::nonNull)
-                .forEach(machine -> machine.process().setPaused(paused));
+        ids.forEach(paused ? cluster::pause : cluster::resume);
     }
 
     @Override
@@ -386,7 +382,6 @@ public final class SimulatedServers implements Servers<Attempt> {
         isHealed = true;
         faults.heal();
         stateMachines.values().forEach(DefragmentedStateMachine::heal);
-        setPaused(cluster.ids(), false);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.raftkv.server.store.Space;
 import io.raftkv.server.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,5 +210,23 @@ public final class RevisionWriter implements TxnRunner.Source {
         transaction.put(Space.KEYS, versionKey, stored);
         transaction.put(Space.REVISIONS, Revision.encode(main, sub), versionKey);
         events.add(main, new StoredVersion(versionKey, stored));
+    }
+
+    /** Deletes the keys of a lease that was revoked or has expired. Attached keys always exist, so it does not check them. */
+    private record LeaseRevocation(StoreTransaction transaction, long lease) {
+
+        /** Finds {@code perStep} keys at a time before it deletes them, because a write invalidates the cursor. */
+        void deleteKeys(int perStep, Consumer<ByteString> delete) {
+            var keys = new ArrayList<ByteString>();
+            do {
+                ByteString first = keys.isEmpty() ? ByteString.EMPTY : keys.getLast();
+                keys.clear();
+                LeaseRecords.forEachKey(transaction, lease, first, key -> keys.add(key) && keys.size() < perStep);
+                for (ByteString key : keys) {
+                    delete.accept(key);
+                    LeaseRecords.detach(transaction, lease, key);
+                }
+            } while (keys.size() == perStep);
+        }
     }
 }

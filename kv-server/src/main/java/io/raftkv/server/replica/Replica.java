@@ -116,14 +116,10 @@ public final class Replica {
 
     /** A machine may have hundreds of hosted replicas, so these check nothing while they are idle. */
     private AfterWrites watchQuota() {
-        long self = settings.node().raft().self();
-        boolean isFirst = resources.hosting() == null;
-        var watch = isFirst
-                ? new QuotaWatch(store, quota, alarms, self)
-                : new QuotaWatch(store, quota, alarms, self, settings.keyspace());
-        var afterWrites = resources
-                .lifecycle()
-                .add(new AfterWrites(resources.checks(), "quota", watch, QUOTA_WINDOW, isFirst ? RETRY : null));
+        var watch = new QuotaWatch(store, quota, alarms, settings.node().raft().self(), settings.keyspace());
+        var whileIdle = resources.hosting() == null ? RETRY : null;
+        var afterWrites =
+                resources.lifecycle().add(new AfterWrites(resources.checks(), "quota", watch, QUOTA_WINDOW, whileIdle));
         store.onWrite(afterWrites::written);
         return afterWrites;
     }

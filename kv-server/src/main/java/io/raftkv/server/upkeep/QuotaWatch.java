@@ -3,6 +3,7 @@ package io.raftkv.server.upkeep;
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.kv.SpaceQuota;
 import io.raftkv.server.state.MvccStore;
 import java.time.Duration;
@@ -42,18 +43,12 @@ public final class QuotaWatch implements LoopBody {
      * Watches the store of a member.
      *
      * @param self the id of this member
+     * @param keyspace its name
      */
-    public QuotaWatch(MvccStore store, SpaceQuota quota, Alarms alarms, long self) {
-        this("--quota-backend-bytes, the cluster", store, quota, alarms, self);
-    }
-
-    /** The same for a keyspace besides the first. */
     public QuotaWatch(MvccStore store, SpaceQuota quota, Alarms alarms, long self, String keyspace) {
-        this("its quota, the keyspace " + keyspace, store, quota, alarms, self);
-    }
-
-    private QuotaWatch(String limit, MvccStore store, SpaceQuota quota, Alarms alarms, long self) {
-        this.limit = limit;
+        this.limit = keyspace.equals(Catalog.FIRST_NAME)
+                ? "--quota-backend-bytes, the cluster"
+                : "its quota, the keyspace " + keyspace;
         this.store = store;
         this.quota = quota;
         this.alarms = alarms;

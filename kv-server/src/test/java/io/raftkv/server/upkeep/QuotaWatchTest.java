@@ -33,7 +33,7 @@ class QuotaWatchTest {
     private final SimulatedMember member = new SimulatedMember(QUOTA);
     private final Alarms alarms =
             new Alarms(member.replicated(), member.store(), new ClusterVersion(member.node(), member.replicated()));
-    private final QuotaWatch watch = new QuotaWatch(member.store(), member.quota(), alarms, 1);
+    private final QuotaWatch watch = new QuotaWatch(member.store(), member.quota(), alarms, 1, "default");
 
     @BeforeEach
     void start() {

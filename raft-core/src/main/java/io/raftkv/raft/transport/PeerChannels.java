@@ -9,6 +9,10 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
 import io.raftkv.common.EventLoops;
 import io.raftkv.common.HostResolver;
 import io.raftkv.common.Internal;
@@ -19,6 +23,7 @@ import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -159,5 +164,52 @@ public final class PeerChannels {
                                 .channelFactory(() -> threads.newServerChannel(new TlsFailureReporter(onTlsFailure)));
                     }
                 });
+    }
+
+    /**
+     * Reports accepted connections whose TLS handshake failed, because they are closed silently. For grpc-netty it is a
+     * handler of the listening socket, which passes on accepted connections.
+     */
+    private static final class TlsFailureReporter extends ChannelInboundHandlerAdapter {
+
+        private final BiConsumer<SocketAddress, String> onFailure;
+
+        /** @param onFailure called by an event loop with the address of the other side and the reason */
+        TlsFailureReporter(BiConsumer<SocketAddress, String> onFailure) {
+            this.onFailure = onFailure;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+            if (accepted instanceof Channel channel) {
+                channel.pipeline().addLast(new Connection());
+            }
+            ctx.fireChannelRead(accepted);
+        }
+
+        /** Watches a connection that has its TLS handler. */
+        void watch(Channel channel) {
+            var handler = channel.pipeline().get(SslHandler.class);
+            if (handler != null) {
+                var remote = channel.remoteAddress();
+                handler.handshakeFuture().addListener(handshake -> {
+                    // A client that disconnects without sending anything may only be checking whether the port is open.
+                    if (!handshake.isSuccess() && !(handshake.cause() instanceof ClosedChannelException)) {
+                        onFailure.accept(remote, Addresses.reason(handshake.cause()));
+                    }
+                });
+            }
+        }
+
+        private final class Connection extends ChannelInboundHandlerAdapter {
+
+            @Override
+            public void channelActive(ChannelHandlerContext ctx) {
+                // grpc-netty adds its TLS handler on this event.
+                ctx.fireChannelActive();
+                watch(ctx.channel());
+                ctx.pipeline().remove(this);
+            }
+        }
     }
 }

@@ -28,11 +28,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemoryStore implements OrderedStore {
     private final AtomicReference<Contents> committed = new AtomicReference<>(Contents.EMPTY);
+    private final Runnable beforeStep;
     private volatile Contents flushed = Contents.EMPTY;
     private volatile @Nullable MemoryReceiver received;
 
     /** An empty store. */
-    public MemoryStore() {}
+    public MemoryStore() {
+        this(() -> {});
+    }
+
+    /**
+     * An empty store that lets something else happen before each put, deletion and commit. On a real server, other threads
+     * read at these moments, when the writer may have changed its tables in memory but not yet the store.
+     */
+    public MemoryStore(Runnable beforeStep) {
+        this.beforeStep = beforeStep;
+    }
 
     /** Discards everything since the last flush, and an incomplete snapshot. Open views do not change. */
     public void crash() {
@@ -50,7 +61,7 @@ public final class MemoryStore implements OrderedStore {
 
     @Override
     public StoreTransaction begin() {
-        return new MemoryTransaction(this, current());
+        return new MemoryTransaction(this, current(), beforeStep);
     }
 
     @Override

@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class MemoryTransaction implements StoreTransaction {
     private final MemoryStore store;
     private final Contents base;
+    private final Runnable beforeStep;
     private final List<Write> writes = new ArrayList<>();
     private Contents contents;
 
-    MemoryTransaction(MemoryStore store, Contents base) {
+    MemoryTransaction(MemoryStore store, Contents base, Runnable beforeStep) {
+        this.beforeStep = beforeStep;
         this.store = store;
         this.base = base;
         this.contents = base;
@@ -43,6 +45,7 @@ final class MemoryTransaction implements StoreTransaction {
 
     @Override
     public void commit() {
+        beforeStep.run();
         store.commit(base, contents, this::writtenTo);
     }
 
@@ -50,6 +53,7 @@ final class MemoryTransaction implements StoreTransaction {
     public void close() {}
 
     private void add(Write write) {
+        beforeStep.run();
         writes.add(write);
         contents = write.appliedTo(contents);
     }
