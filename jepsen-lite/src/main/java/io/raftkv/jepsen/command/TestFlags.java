@@ -157,7 +157,7 @@ final class TestFlags {
         } catch (IllegalArgumentException wrong) {
             throw badUsage("--schedule " + schedule + ": " + wrong.getMessage());
         } catch (IOException unreadable) {
-            throw badUsage("--schedule " + SavedRuns.reason(schedule, unreadable));
+            throw badUsage("--schedule " + SavedRuns.reason(schedule.toString(), unreadable));
         }
     }
 
