@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The servers, clients and faults of one run, of one kind: simulated servers, real processes, or programs that speak
  * Maelstrom's protocol. The {@link Runner} calls the steps in the order in which they stand here, on one thread. A new kind of
- * server implements this, with a {@link ClientProcess} for each client and one {@link ActiveFaults}.
+ * server implements this, like {@code ProcessRun}, with a {@link ClientProcess} for each client and one {@link ActiveFaults}.
  */
 public interface World {
 
@@ -36,7 +36,7 @@ public interface World {
     /** Lets the clients work and the faults happen until the plan's time is over. */
     void runClientsAndFaults();
 
-    /** Ends all faults, and lets the clients begin no more operations. */
+    /** Ends all faults and stops the clients. Before that, {@link ActiveFaults} decides what ends a fault. */
     void heal();
 
     /** Waits for the servers to recover, performs the final reads, and adds the findings about the servers. */

@@ -39,7 +39,7 @@ final class SimulatedChannel extends ManagedChannel {
     /** How a server answers a request that has failed with an unexpected exception. The exception follows. */
     private static final String INTERNAL = "etcdserver: internal error: ";
 
-    /** A deadline on the real clock must be further away than this. It has no effect. */
+    /** The timeout for calls whose deadline is on the real clock. A deadline so far away is ignored. */
     static final Duration NO_DEADLINE = Duration.ofDays(1);
 
     /** The common name in the certificate of a call's client; empty for none. */
@@ -187,7 +187,7 @@ final class SimulatedChannel extends ManagedChannel {
             }
         }
 
-        /** Resets the call if it is not. */
+        /** Also resets the call if its server can no longer be reached. */
         @SuppressWarnings("ReferenceEquality") // a restarted server has another port
         private boolean isConnected() {
             if (server.get() != port) {

@@ -172,7 +172,7 @@ final class SimulatedMachine {
         });
     }
 
-    /** A read that comes straight from a call has asked no other server. */
+    /** Delays a serializable read, which comes straight from its call, until the middle of a write, to expose torn reads. */
     private void read(Runnable read) {
         if (!isInCall || !interleavesReads.getAsBoolean()) {
             read.run();

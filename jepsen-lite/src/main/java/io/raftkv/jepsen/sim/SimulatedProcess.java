@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The threads and timers of a server outside its Raft nodes, from a start of the server to its end. They use the server's
- * clock, and do nothing while the process is paused.
+ * The threads and timers of a server outside its Raft nodes, from a start of the server to its end. They do nothing while the
+ * process is paused. Loops use the server's clock; {@link #after} ignores its faults.
  */
 final class SimulatedProcess implements Scheduler, Executor {
     private final Simulation simulation;

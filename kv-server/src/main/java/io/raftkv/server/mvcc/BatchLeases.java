@@ -39,7 +39,7 @@ public final class BatchLeases {
         news.add(listener -> listener.recorded(lease));
     }
 
-    /** Removes a lease's record. A {@link LeaseRevocation} deletes its keys before. */
+    /** Removes a lease's record. The {@link RevisionWriter} deletes its keys before. */
     public void end(long id) {
         count--;
         LeaseRecords.remove(transaction, id);

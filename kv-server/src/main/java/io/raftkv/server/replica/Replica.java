@@ -54,8 +54,6 @@ public final class Replica {
     /** How long the size of the store is watched after a write. Longer than a cleared alarm stays cleared. */
     private static final Duration QUOTA_WINDOW = Duration.ofSeconds(5);
 
-    private static final Duration RETRY = Duration.ofSeconds(1);
-
     private final ReplicaSettings settings;
     private final ReplicaResources resources;
     private final RaftNode<KvResult> node;
@@ -117,7 +115,7 @@ public final class Replica {
     /** A machine may have hundreds of hosted replicas, so these check nothing while they are idle. */
     private AfterWrites watchQuota() {
         var watch = new QuotaWatch(store, quota, alarms, settings.node().raft().self(), settings.keyspace());
-        var whileIdle = resources.hosting() == null ? RETRY : null;
+        var whileIdle = resources.hosting() == null ? Duration.ofSeconds(1) : null;
         var afterWrites =
                 resources.lifecycle().add(new AfterWrites(resources.checks(), "quota", watch, QUOTA_WINDOW, whileIdle));
         store.onWrite(afterWrites::written);
@@ -160,14 +158,19 @@ public final class Replica {
         return copy;
     }
 
-    /** For a request that is harmless to repeat. Gives up when the node has stopped. */
+    /** For a request that is harmless to repeat. Ends when the node has stopped, not when the lifecycle is closed. */
     private void repeatUntilDone(String what, Supplier<CompletableFuture<?>> request) {
-        var unused = request.get().whenComplete((done, failure) -> {
-            if (failure != null && !(RaftNode.causeOf(failure) instanceof RaftException.Stopped)) {
-                LOG.debug("a request of this member failed, will try again request={}", what, failure);
-                var unusedRetry = resources.timer().apply(RETRY).thenRun(() -> repeatUntilDone(what, request));
-            }
-        });
+        var unused = CompletableFuture.completedFuture(request)
+                .thenCompose(Supplier::get)
+                .whenComplete((done, failure) -> {
+                    if (failure != null && !(RaftNode.causeOf(failure) instanceof RaftException.Stopped)) {
+                        LOG.debug("a request of this member failed, will try again request={}", what, failure);
+                        var unusedRetry = resources
+                                .timer()
+                                .apply(Duration.ofSeconds(1))
+                                .thenRun(() -> repeatUntilDone(what, request));
+                    }
+                });
     }
 
     /** Compares the replicas' data regularly, if the settings ask for it. Returns the check, for other occasions. */

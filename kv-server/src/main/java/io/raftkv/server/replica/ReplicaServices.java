@@ -104,14 +104,16 @@ public final class ReplicaServices {
      * The checks on a request, in the order in which it passes them. Before these, its port has charged it to the memory
      * budget ({@code RequestFrames}), and {@code Routes} has found its keyspace. After them, {@code ReplicatedStore}
      * checks its content and the quota.
+     *
+     * @param isRetiring null for backups, which must work without a leader
      */
-    private List<ServerInterceptor> interceptors(BooleanSupplier isRetiring, Authentication users) {
+    private List<ServerInterceptor> interceptors(@Nullable BooleanSupplier isRetiring, Authentication users) {
         return Stream.of(
                         resources.observer(), // first, so that it also sees what the others refuse
-                        hosting == null ? null : hosting.calls(), // too many open calls in all hosted keyspaces?
-                        calls, // too many in this one? Is the request malformed, or the server stopping?
+                        hosting == null ? null : hosting.calls(), // like the next, for all hosted keyspaces together
+                        calls, // are too many calls open, is the request malformed, or the server stopping?
                         rateLimit, // only hosted keyspaces have a rate
-                        leaderRequired.unless(isRetiring), // is there a leader, if the client demands one?
+                        isRetiring == null ? null : leaderRequired.unless(isRetiring), // no leader, or leaving?
                         users, // who is calling, and has that user the permission?
                         sessions.tickets()) // is it a write of a session?
                 .filter(Objects::nonNull)
@@ -132,7 +134,7 @@ public final class ReplicaServices {
         add(services, interceptors(() -> false, authentication), List.of(maintenance, cluster, keyspaces));
         add(
                 services,
-                interceptors(() -> false, usersOfCluster),
+                interceptors(null, usersOfCluster),
                 List.of(new BackupService(replica.node(), maintenance, firstUsers)));
         var served = new ServedKeyspace(settings.clusterId(), replica.node()::status, services, pages, calls);
         if (hosting != null) {

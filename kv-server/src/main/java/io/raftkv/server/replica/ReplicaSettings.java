@@ -104,7 +104,7 @@ public record ReplicaSettings(
 
     /**
      * The settings of another keyspace on the machine of this first one. A machine may have hundreds, so their caches are
-     * small: with that of the log about 1 MiB, which stays in use when the keyspace is idle. There is no quota until
+     * small: together with the log's about 1 MiB, which stays in use when the keyspace is idle. There is no quota until
      * {@link Replica#setQuota}.
      */
     public ReplicaSettings forHosted(Launch launch, List<Url> clientUrls) {
