@@ -67,8 +67,6 @@ final class KeyspaceServers implements Servers<Attempt> {
     /** The labels of the keyspaces that must serve after the faults. */
     private final List<String> recovered = new ArrayList<>();
 
-    private int checkups;
-
     /**
      * Starts {@code nodes} machines. Three or five of them vote in the first keyspace, and the others join as learners.
      */
@@ -225,7 +223,7 @@ final class KeyspaceServers implements Servers<Attempt> {
         if (recovered.isEmpty()) {
             return probe(server);
         }
-        Store store = store(server, recovered.get(checkups++ % recovered.size()));
+        Store store = store(server, recovered.get((int) (server % recovered.size())));
         return probe(server)
                 .thenCompose(done -> new SmokeCheck(store, first.nextCheckupKey(), /* isThorough= */ false).begin());
     }

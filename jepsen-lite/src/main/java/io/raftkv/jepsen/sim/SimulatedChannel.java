@@ -135,7 +135,7 @@ final class SimulatedChannel extends ManagedChannel {
         private final List<ClientStreamTracer> tracers = new ArrayList<>();
         private final Queue<Q> requests = new ArrayDeque<>();
         private final Queue<A> responses = new ArrayDeque<>();
-        private Listener<A> listener = new Listener<>() {};
+        private ClientCall.Listener<A> listener = new ClientCall.Listener<>() {};
         private @Nullable ServerEnd serverEnd;
         private @Nullable Metadata headers;
         private Metadata trailers = new Metadata();
@@ -154,7 +154,7 @@ final class SimulatedChannel extends ManagedChannel {
 
         @Override
         @SuppressWarnings("unchecked") // R and S stand for whatever types the server uses
-        public void start(Listener<A> newListener, Metadata sent) {
+        public void start(ClientCall.Listener<A> newListener, Metadata sent) {
             listener = newListener;
             if (port == null) {
                 abort(Status.UNAVAILABLE.withDescription("the connection was refused"));
@@ -268,7 +268,7 @@ final class SimulatedChannel extends ManagedChannel {
             private final Executor process;
             private final ServerMethodDefinition<R, S> served;
             private final Metadata received;
-            private @Nullable Listener<R> service;
+            private ServerCall.@Nullable Listener<R> service;
             private long wantedRequests;
             private boolean isAwake;
             private boolean hasEnded;

@@ -21,6 +21,22 @@ class ReplayAndShrinkTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
+    /** The disks lie before the first election, so the servers lose their own entries, whatever the clients do. */
+    @Test
+    void shrunkRunWithoutOperationsSaysThatNoneIsNeeded() throws IOException {
+        Path report = directory.resolve("report");
+        Path schedule = Files.writeString(directory.resolve("schedule.txt"), """
+                800ms disk-lost-writes start disk-lie all
+                2000ms disk-lost-writes start power-loss all
+                """);
+        assertThat(run("run", "--workload=set", "--schedule=" + schedule, "--time=10s", "--report=" + report))
+                .isEqualTo(JepsenLite.VIOLATION);
+
+        assertThat(run("shrink", report.resolve("run.json").toString())).isEqualTo(JepsenLite.VIOLATION);
+
+        assertThat(printed()).contains("no client operation is needed: ");
+    }
+
     @Test
     void failedRunIsSavedReplayedAndShrunk() throws IOException {
         Path report = directory.resolve("report");
@@ -29,7 +45,8 @@ class ReplayAndShrinkTest {
                         "run",
                         "--workload=set",
                         "--nemesis=disk-lost-writes+partition-half",
-                        "--seed=9",
+                        "--seed=8",
+                        "--time=15s",
                         "--report=" + report))
                 .isEqualTo(JepsenLite.VIOLATION);
         assertThat(printed())
@@ -52,7 +69,6 @@ class ReplayAndShrinkTest {
         Path shrunk = report.resolve("shrunk").resolve("run.json");
         assertThat(printed())
                 .contains("before: ", "fails: guarantees of Raft")
-                .contains("no client operation is needed: ")
                 .contains("after: ")
                 .contains("replay: jepsen-lite/bin/jepsen-lite replay " + shrunk);
         assertThat(shrunk.resolveSibling("index.html")).exists();

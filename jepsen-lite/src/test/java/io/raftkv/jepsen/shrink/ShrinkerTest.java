@@ -31,7 +31,7 @@ class ShrinkerTest {
 
     @Test
     void staleReadNeedsOneFaultAndAWriteAndARead() {
-        Shrunk shrunk = shrink(TestSpec.of("register", "partition-one+clock-drift", 4), PlantedMistakes.LOCAL_READS);
+        Shrunk shrunk = shrink(TestSpec.of("register", "partition-one+clock-drift", 3), PlantedMistakes.LOCAL_READS);
 
         assertThat(shrunk.plan().schedule().steps()).hasSizeLessThanOrEqualTo(1);
         assertThat(shrunk.plan().spec().nemesis()).isIn("none", "partition-one");
@@ -48,7 +48,7 @@ class ShrinkerTest {
 
     @Test
     void lossOfForcedWritesNeedsTheLieAndThePowerLossAndHardlyMore() {
-        Shrunk shrunk = shrink(TestSpec.of("set", "disk-lost-writes+partition-half", 7), Build.CORRECT);
+        Shrunk shrunk = shrink(TestSpec.of("set", "disk-lost-writes+partition-half", 8), Build.CORRECT);
 
         assertThat(shrunk.plan().schedule().steps()).hasSizeLessThanOrEqualTo(4);
         assertThat(shrunk.plan().schedule().toString()).contains("disk-lie all", "power-loss all");

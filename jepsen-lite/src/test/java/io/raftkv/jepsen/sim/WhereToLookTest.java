@@ -100,7 +100,7 @@ class WhereToLookTest {
 
     private static Build storeThatAppliesOneBatchTwice() {
         return PlantedMistakes.secondStore((store, commands) -> {
-            if (commands.stream().anyMatch(command -> command.index() / 10 == 22)) {
+            if (commands.stream().anyMatch(command -> command.index() / 10 == 21)) {
                 store.apply(commands);
             }
         });
