@@ -65,7 +65,10 @@ final class GrpcWatch implements ClientResponseObserver<WatchRequest, WatchRespo
         if (watching.endsWith(response)) {
             end();
         } else if (watching.pause().isPositive()) {
-            after(watching.pause(), () -> requests().request(1));
+            // Otherwise the confirmation and the reports of progress would use up the time of a slow watch.
+            after(
+                    response.getEventsCount() > 0 ? watching.pause() : Duration.ZERO,
+                    () -> requests().request(1));
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param request the watched keys and the options
  * @param time the duration of the watch, which must be shorter than the client's timeout for other operations
- * @param pause how long the client waits after each response before it reads the next one; zero for a fast client
+ * @param pause how long the client waits after each response with events before it reads on; zero for a fast client
  * @param others further watches on the same stream
  * @param cancelled the ids of the watches that the client cancels after half of the time
  */
