@@ -376,7 +376,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # The bugs of jepsen-lite/found.md, in old versions of etcd. The runner has Go.
+      # The bugs of jepsen-lite/docs/etcd-bugs.md, in old versions of etcd. The runner has Go.
       - run: .ci/released-etcd
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -491,7 +491,7 @@ jobs:
           cache: maven
       - run: sudo apt-get update && sudo apt-get install -y systemd-container debootstrap debian-archive-keyring prometheus
       - run: mvn -B -ntp package -Dmaven.test.skip=true
-      # All commands of kv-server/production.md, on three machines in containers.
+      # The manual's commands for installed machines, on three machines in containers.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/production/run
       # The image, with a file system that is read-only but for the data.
       - run: |

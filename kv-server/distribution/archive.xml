@@ -183,13 +183,20 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- The manual, and the pictures and sources that it links to. -->
     <fileSet>
       <directory>${root}</directory>
       <outputDirectory/>
       <includes>
         <include>LICENSE</include>
         <include>README.md</include>
+        <include>benchmarks</include>
+        <include>benchmarks/README.md</include>
+        <include>benchmarks/docs/**</include>
+        <include>benchmarks/plots/**</include>
+        <include>benchmarks/results/**</include>
         <include>jepsen-lite/README.md</include>
+        <include>jepsen-lite/docs/**</include>
         <include>jepsen-lite/examples/README.md</include>
         <include>jepsen-lite/examples/ci/github-go.yml</include>
         <include>jepsen-lite/examples/ci/github-python.yml</include>
@@ -202,19 +209,60 @@
         <include>jepsen-lite/examples/go/storage.go</include>
         <include>jepsen-lite/examples/javascript/node.js</include>
         <include>jepsen-lite/examples/python/node.py</include>
-        <include>jepsen-lite/found.md</include>
-        <include>jepsen-lite/mistakes.md</include>
-        <include>jepsen-lite/nodes.md</include>
+        <include>jepsen-lite/src</include>
+        <include>jepsen-lite/src/test</include>
+        <include>jepsen-lite/src/test/java</include>
+        <include>jepsen-lite/src/test/java/io</include>
+        <include>jepsen-lite/src/test/java/io/raftkv</include>
+        <include>jepsen-lite/src/test/java/io/raftkv/jepsen</include>
+        <include>jepsen-lite/src/test/java/io/raftkv/jepsen/example/**</include>
         <include>kv-client/README.md</include>
+        <include>kv-client/docs/**</include>
+        <include>kv-client/src</include>
+        <include>kv-client/src/main</include>
+        <include>kv-client/src/main/java</include>
+        <include>kv-client/src/main/java/io</include>
+        <include>kv-client/src/main/java/io/raftkv</include>
+        <include>kv-client/src/main/java/io/raftkv/client</include>
+        <include>kv-client/src/main/java/io/raftkv/client/ctl</include>
+        <include>kv-client/src/main/java/io/raftkv/client/ctl/diagnose</include>
+        <include>kv-client/src/main/java/io/raftkv/client/ctl/diagnose/Problem.java</include>
+        <include>kv-client/src/test</include>
+        <include>kv-client/src/test/java</include>
+        <include>kv-client/src/test/java/io</include>
+        <include>kv-client/src/test/java/io/raftkv</include>
+        <include>kv-client/src/test/java/io/raftkv/client</include>
+        <include>kv-client/src/test/java/io/raftkv/client/example/**</include>
         <include>kv-server/README.md</include>
-        <include>kv-server/client-memory.md</include>
-        <include>kv-server/keyspaces.md</include>
-        <include>kv-server/production.md</include>
-        <include>kv-server/recovery.md</include>
+        <include>kv-server/docs/**</include>
+        <include>kv-server/src</include>
+        <include>kv-server/src/main</include>
+        <include>kv-server/src/main/java</include>
+        <include>kv-server/src/main/java/io</include>
+        <include>kv-server/src/main/java/io/raftkv</include>
+        <include>kv-server/src/main/java/io/raftkv/server</include>
+        <include>kv-server/src/main/java/io/raftkv/server/mvcc</include>
+        <include>kv-server/src/main/java/io/raftkv/server/mvcc/package-info.java</include>
+        <include>kv-server/src/main/java/io/raftkv/server/package-info.java</include>
         <include>raft-core/README.md</include>
+        <include>raft-core/docs/**</include>
         <include>raft-core/exercises/README.md</include>
-        <include>raft-core/exercises/teaching.md</include>
-        <include>raft-core/explorer/recordings.md</include>
+        <include>raft-core/exercises/failure.png</include>
+        <include>raft-core/explorer/explorer.png</include>
+        <include>raft-core/src</include>
+        <include>raft-core/src/main</include>
+        <include>raft-core/src/main/java/**</include>
+        <include>raft-core/src/test</include>
+        <include>raft-core/src/test/java</include>
+        <include>raft-core/src/test/java/io</include>
+        <include>raft-core/src/test/java/io/raftkv</include>
+        <include>raft-core/src/test/java/io/raftkv/raft</include>
+        <include>raft-core/src/test/java/io/raftkv/raft/core/**</include>
+        <include>raft-core/src/test/java/io/raftkv/raft/example/**</include>
+        <include>raft-core/testkit</include>
+        <include>raft-core/testkit/src</include>
+        <include>raft-core/testkit/src/main</include>
+        <include>raft-core/testkit/src/main/java/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -52,10 +52,10 @@ class Logs {
             const text = entryText(entry);
             cells.push(el("td", {
                 class: `entry ${termClass(entry.term)}${committed ? " committed" : ""}${entry.forced ? "" : " unforced"}`,
-                title: `${entry.index}, term ${entry.term}: ${text}${committed ? ", committed" : ""}${entry.forced ? "" : ", not forced"}`,
+                title: `${entry.index}, term ${entry.term}: ${text}${committed ? ", committed" : ""}${entry.forced ? "" : ", not durable"}`,
             },
             el("span", {"aria-hidden": "true"}, entrySign(entry), el("sub", {}, String(entry.term))),
-            unseen(`${text}, term ${entry.term}${committed ? ", committed" : ""}${entry.forced ? "" : ", not forced"}`)));
+            unseen(`${text}, term ${entry.term}${committed ? ", committed" : ""}${entry.forced ? "" : ", not durable"}`)));
         }
         const empty = last - Math.max(first - 1, server.snapshot + server.log.length);
         for (let i = 0; i < empty; i++) {

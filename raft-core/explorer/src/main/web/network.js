@@ -117,7 +117,7 @@ class Network {
                 "data-key": `force${server.id}`,
                 title: "The disk finishes all writes",
                 onclick: act(`f${server.id}`),
-            }, `slow disk: force${server.waiting.length > 0 ? `, then send ${server.waiting.length}` : ""}`));
+            }, `slow disk: fsync${server.waiting.length > 0 ? `, then send ${server.waiting.length}` : ""}`));
     }
 
     /** A recorded server has no buttons. */

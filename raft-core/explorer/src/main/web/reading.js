@@ -1,4 +1,4 @@
-/** Reads the files of a recording, as explorer/recordings.md describes them, into one list of lines. */
+/** Reads the files of a recording, as raft-core/docs/recordings.md describes them, into one list of lines. */
 class Reading {
     static VERSION = 1;
 

@@ -41,7 +41,7 @@ const RECORDED_LESSONS = [
         title: "The disk reports an error, once",
         source: "P Figure 2, persistent state",
         question: {
-            ask: "Forcing the disk fails, and succeeds at the second attempt. Is the entry on the disk?",
+            ask: "An fsync fails, and succeeds at the second attempt. Is the entry on the disk?",
             options: ["Yes", "Nobody can know"],
             right: 1,
             because: "After an error, an operating system may forget the data that it could not write. The second attempt then has nothing to do.",
@@ -99,7 +99,7 @@ const RECORDED_LESSONS = [
             ask: "A file is written, closed and renamed, and then the power fails. What can be on the disk?",
             options: ["The whole file, or none", "Also the new name with nothing in it"],
             right: 1,
-            because: "The name can reach the disk before the content does, unless the content is forced first.",
+            because: "The name can reach the disk before the content does, unless the content is fsynced first.",
         },
     },
     {

@@ -1,5 +1,5 @@
 /**
- * What servers did, as a file tells it: the lines that explorer/recordings.md describes. Reading it gives the same
+ * What servers did, as a file tells it: the lines that raft-core/docs/recordings.md describes. Reading it gives the same
  * views as a run of the core, one for each moment that is worth a look. Heartbeats and the like happen between them.
  */
 class Recording {

@@ -142,7 +142,7 @@ function changes(before, after) {
             if (old.running) {
                 const lost = old.log.filter(entry => entry.index > server.snapshot
                     && !server.log.some(other => other.index === entry.index && other.term === entry.term)).length;
-                tell(lost > 0 ? `loses ${lost === 1 ? "an entry that was" : `${lost} entries that were`} not forced` : "keeps what is on its disk");
+                tell(lost > 0 ? `loses ${lost === 1 ? "an entry that was" : `${lost} entries that were`} not durable` : "keeps what is on its disk");
             }
             continue;
         }

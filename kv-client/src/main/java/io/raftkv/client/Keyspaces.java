@@ -99,7 +99,7 @@ public final class Keyspaces {
     }
 
     /**
-     * Limits the requests that each replica of a keyspace admits. Further ones wait for up to a second, and are then
+     * Limits the requests that each replica of a keyspace admits. Others wait for up to a second, and are then
      * refused.
      *
      * @param requestsPerSecond up to 1 000 000; 0 for no limit

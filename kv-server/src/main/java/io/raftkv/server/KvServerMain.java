@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a server as a process, and stops it cleanly on SIGTERM or Ctrl-C. Exit codes: 0 stopped on request, 1 failed
+ * Runs a server as a process, and stops it cleanly on SIGTERM or Ctrl-C. Exit status: 0 stopped on request, 1 failed
  * while running, 2 refused to start, 4 removed from the cluster. The JVM itself exits with 3 when it runs out of
  * memory.
  */

@@ -19,9 +19,10 @@ class ArchiveTest {
 
     /** A checkout can contain other projects, whose files are not ours. */
     @Test
-    void archiveNamesEachFileOfTheProjectThatItContains() throws IOException {
+    void archiveNamesEachFileOrDirectoryWithinAModuleThatItContains() throws IOException {
         assertThat(includes())
                 .isNotEmpty()
+                .map(name -> name.replaceFirst("(.+/.+)/\\*\\*$", "$1"))
                 .allSatisfy(name -> assertThat(PROJECT.resolve(name).toFile().exists()
                                 || PROJECT.resolve("kv-server/distribution")
                                         .resolve(name)

@@ -219,7 +219,7 @@ class AutomaticPlaceTest {
     void aFounderThatWaitsIsAliveButNotReady() {
         start(first, ClusterStart.NEW, all);
 
-        awaitReason(first, "waiting for the other founders");
+        awaitReason(first, "waiting for the other initial members");
         assertThat(page(first, "/livez?verbose")).startsWith("200");
         assertThat(page(first, "/health")).startsWith("503");
     }

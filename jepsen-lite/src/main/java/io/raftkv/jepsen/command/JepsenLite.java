@@ -23,7 +23,7 @@ import picocli.CommandLine.ScopeType;
         scope = ScopeType.INHERIT,
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
-        footerHeading = "%nExit codes: ",
+        footerHeading = "%nExit status: ",
         footer = "0 all good, 1 a violation, 2 unknown, an error or wrong usage.")
 public final class JepsenLite {
     /** Everything is good. */

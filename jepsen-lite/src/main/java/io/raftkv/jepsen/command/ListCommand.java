@@ -20,10 +20,10 @@ final class ListCommand extends Subcommand {
         print("none", "no faults");
         Nemeses.all().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
         out().println();
-        out().println("Further nemeses for the workload keyspaces:");
+        out().println("Other nemeses for the workload keyspaces:");
         Nemeses.ofKeyspaces().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
         out().println();
-        out().println("Further nemeses for --world process:");
+        out().println("Other nemeses for --world process:");
         Nemeses.ofProcesses().forEach(nemesis -> print(nemesis.name(), nemesis.description()));
         out().println();
         out().println("Workloads for programs (--node):");

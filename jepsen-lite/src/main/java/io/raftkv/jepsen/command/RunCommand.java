@@ -86,7 +86,7 @@ final class RunCommand extends Subcommand {
             names = "--within",
             paramLabel = "TIME",
             description =
-                    "search: draw another test for each seed, on all processors, until a violation is found or this"
+                    "search: run another random test for each seed, on all cores, until a violation is found or this"
                             + " time has passed. --world, --workload and --nemesis narrow it down, and --seed is the first"
                             + " one; other descriptions of a test are refused, except with --node (default without any"
                             + " other flag: 10m)")
@@ -181,7 +181,8 @@ final class RunCommand extends Subcommand {
                     + String.join(", ", NodeWorkloads.descriptions().keySet()));
         }
         if (within != null && (flags.schedule() != null || isGiven("--runs") || isGiven("--conditions"))) {
-            throw badUsage("--within draws the faults of each run; omit it, or --schedule, --runs and --conditions");
+            throw badUsage(
+                    "--within chooses random faults for each run; omit it, or --schedule, --runs and --conditions");
         }
         TestSpec first = flags.first(program, 0);
         try {
@@ -203,7 +204,7 @@ final class RunCommand extends Subcommand {
         for (String flag : OF_ONE_TEST) {
             if (isGiven(flag) && !NARROWING.contains(flag)) {
                 throw badUsage(
-                        flag + " describes one test, but --within draws another one for each seed; omit one of them");
+                        flag + " describes one test, but --within chooses another one for each seed; omit one of them");
             }
         }
         if (processFlags.howManyRun() > 0) {

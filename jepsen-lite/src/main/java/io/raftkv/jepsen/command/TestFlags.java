@@ -87,7 +87,7 @@ final class TestFlags {
             defaultValue = "usual",
             paramLabel = "WHICH",
             description =
-                    "usual; or drawn: the seed also determines the limits and timers of the servers, the habits of the"
+                    "usual; or random (also: drawn): the seed also sets the limits and timers of the servers, the habits of the"
                             + " clients and the pace of the faults (default: ${DEFAULT-VALUE})")
     private String conditions = "";
 

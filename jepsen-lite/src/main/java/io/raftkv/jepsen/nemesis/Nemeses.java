@@ -129,11 +129,11 @@ public final class Nemeses {
                     (random, target) -> new Fault.DiskFull(target, random.nextLong(100_000))),
             disks(
                     "disk-slow",
-                    "every disk flush takes up to 100 ms",
+                    "every fsync takes up to 100 ms",
                     (random, target) -> new Fault.DiskSlow(target, Duration.ofMillis(random.nextLong(1, 100)))),
             disks(
                     "disk-error",
-                    "every disk flush fails, which stops the server",
+                    "every fsync fails, which stops the server",
                     (random, target) -> new Fault.DiskError(target)),
             new Strikes("membership", "members are added, replaced and removed", Nemeses::membership),
             new Strikes("membership-many", "several members are added and removed at once", Nemeses::manyMembers),
@@ -187,12 +187,12 @@ public final class Nemeses {
         return ALL;
     }
 
-    /** Further nemeses, which need the workload {@code keyspaces}. */
+    /** Other nemeses, which need the workload {@code keyspaces}. */
     public static List<Nemesis> ofKeyspaces() {
         return KeyspaceNemeses.ALL;
     }
 
-    /** Further nemeses, which need real processes. */
+    /** Other nemeses, which need real processes. */
     public static List<Nemesis> ofProcesses() {
         return OF_PROCESSES;
     }

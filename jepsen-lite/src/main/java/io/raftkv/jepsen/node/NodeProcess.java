@@ -166,7 +166,7 @@ final class NodeProcess {
         return new ProtocolViolation(
                 name,
                 "ended",
-                "ended with exit code " + process.exitValue() + " after " + lines + (lines == 1 ? " line" : " lines")
+                "ended with exit status " + process.exitValue() + " after " + lines + (lines == 1 ? " line" : " lines")
                         + rest + "; expected it to run until its input ends");
     }
 

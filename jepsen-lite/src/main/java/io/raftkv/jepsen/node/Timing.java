@@ -5,8 +5,7 @@ public enum Timing {
     /** All nodes took their time from the tester. */
     VIRTUAL("the nodes took their time from the tester, so the same seed gives the same run"),
     /** The nodes spoke only in response to a message. */
-    IN_STEP(
-            "the nodes only responded to messages, so the same seed gives the same run unless they draw random numbers"),
+    IN_STEP("the nodes only responded to messages, so the same seed gives the same run unless they use random numbers"),
     /** A node has timers of its own, or the tester cannot tell when a node is done. */
     REAL("the nodes ran in real time, so the same seed gives the same faults and requests, but not the same run");
 

@@ -1,6 +1,6 @@
 /**
  * Tests any program that speaks Maelstrom's protocol: JSON messages, one on each line of its standard input and output. The
- * tester starts a process for each node, and is their network, their clients and their services. {@code nodes.md} is the
+ * tester starts a process for each node, and is their network, their clients and their services. {@code docs/maelstrom.md} is the
  * manual.
  *
  * <p>One thread does everything, in the order of an {@code EventQueue} that follows from the seed. After each delivery it waits

@@ -329,7 +329,7 @@ final class RealServers implements Cluster, AutoCloseable {
             } else if (leaving.contains(entry.getKey()) && process.exitCode() == REMOVED) {
                 wanted.remove(entry.getKey());
             } else if (wanted.contains(entry.getKey())) {
-                unexpectedExits.add("S" + entry.getKey() + " ended by itself with exit code " + process.exitCode()
+                unexpectedExits.add("S" + entry.getKey() + " ended by itself with exit status " + process.exitCode()
                         + "; its last output: " + lastLine(place(entry.getKey())));
             }
             return true;

@@ -11,16 +11,16 @@ public enum Conditions {
     DRAWN;
 
     /**
-     * Parses the text that {@link #toString} returns.
+     * Parses the text that {@link #toString} returns, or {@code random}, which means {@link #DRAWN}.
      *
      * @throws IllegalArgumentException if the text is another one; the message lists all
      */
     public static Conditions parse(String text) {
         return Stream.of(values())
-                .filter(conditions -> conditions.toString().equals(text))
+                .filter(conditions -> conditions.toString().equals(text.equals("random") ? "drawn" : text))
                 .findFirst()
                 .orElseThrow(() ->
-                        new IllegalArgumentException("there are no conditions '" + text + "', only usual, drawn"));
+                        new IllegalArgumentException("there are no conditions '" + text + "', only usual, random"));
     }
 
     @Override

@@ -180,7 +180,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
     /** Waits until all groups rest at the same time, and are still as they should be. */
     private Optional<Flaw> neverAtRest() {
         var unused = await.test(() -> restless().isEmpty() && flaw().isEmpty());
-        String text = " got no request for " + Recovery.LIMIT.toSeconds() + " s, and did not rest";
+        String text = " got no request for " + Recovery.LIMIT.toSeconds() + " s, and did not quiesce";
         return flaw().or(() -> restless().map(keyspace -> new Flaw("no rest", nameOf(keyspace) + text)));
     }
 
@@ -207,7 +207,7 @@ record KeyspaceRecovery(Simulation simulation, KeyspaceServers servers, Predicat
                 .map(leader -> chosen.replica(leader.self()))
                 .orElse(null);
         if (victim == null) {
-            return flaw("no leader", nameOf(chosen) + " rests without a leader");
+            return flaw("no leader", nameOf(chosen) + " is quiescent without a leader");
         }
         long machine = victim.machine();
         var injector = new FaultInjector(simulation, servers.cluster());

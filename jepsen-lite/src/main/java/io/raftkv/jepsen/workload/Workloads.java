@@ -58,11 +58,11 @@ public final class Workloads {
                     ElectionWorkload::new),
             new Entry(
                     "auth",
-                    "users and roles change while clients send requests: exactly those without the right are refused",
+                    "users and roles change while clients send requests: exactly those without permission are refused",
                     AuthWorkload::new),
             new Entry(
                     KeyspacesWorkload.NAME,
-                    "registers in keyspaces that rest, move and lose replicas: each is linearizable, and separate",
+                    "registers in keyspaces that quiesce, move and lose replicas: each is linearizable, and separate",
                     KeyspacesWorkload::new));
 
     private Workloads() {}

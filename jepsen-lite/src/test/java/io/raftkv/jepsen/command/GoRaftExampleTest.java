@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The verdicts on the Raft in {@code examples/go}. The long tests print the figures for the examples' README. */
+/** The verdicts on the Raft in {@code examples/go}. The long tests print the figures for {@code docs/injected-bugs.md}. */
 class GoRaftExampleTest {
     private static final String LIN_KV = "--workload lin-kv --seed 1 ";
 
@@ -33,7 +33,7 @@ class GoRaftExampleTest {
         search.assertGood();
     }
 
-    /** The examples' README says what is known of the others. */
+    /** {@code docs/injected-bugs.md} says what is known of the others. */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,

@@ -121,7 +121,7 @@ class JepsenLiteTest {
     @Test
     void searchDrawsWhatOneTestWouldDescribe() {
         assertThat(run("run", "--within=1s", "--nodes=3")).isEqualTo(2);
-        assertThat(text(err)).contains("--nodes describes one test, but --within draws another one for each seed");
+        assertThat(text(err)).contains("--nodes describes one test, but --within chooses another one for each seed");
     }
 
     @ParameterizedTest

@@ -5,7 +5,7 @@ import static io.raftkv.raft.mistake.Replacement.ofCore;
 
 import java.util.List;
 
-/** Mistakes in all parts of the API, by an author who had not seen this tester. */
+/** Mistakes in all parts of the API, written by a model that had not seen this tester. */
 final class BlindMistakes {
 
     static final List<Mutant> ALL = List.of(

@@ -22,7 +22,7 @@ public record Trial(String workload, String faults, int nodes, int seconds) {
     /** Whether the length of the runs was chosen, as the nightly workflow does. */
     static final boolean AT_NIGHT = System.getProperty(LENGTH) != null;
 
-    /** Enough for most mistakes. The table in the README is from tests of 60 seconds. */
+    /** Enough for most mistakes. */
     private static final int SECONDS = Integer.getInteger(LENGTH, 20);
 
     /** What {@code jepsen-lite run} does without any flag: another test for each seed. */

@@ -98,7 +98,7 @@ class NodeWorldTest {
             serve reply '"type":"generate"'                  | expected "generate_ok" or "error" in "type", but found "generate"
             serve reply '"type":"error","code":"11"'         | expected an integer in "code", but found "11"
             f() { id=9; reply '"type":"x"'; }; serve f       | has sent no request with this "msg_id"
-            serve exit 3                                     | ended with exit code 3
+            serve exit 3                                     | ended with exit status 3
             f() { tr '\\0' x </dev/zero; }; serve f          | expected its end within 16 MiB
             """)
     void breachOfTheProtocolIsNamedInOneLine(String script, String expected) {

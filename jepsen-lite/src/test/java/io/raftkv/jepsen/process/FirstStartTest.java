@@ -20,6 +20,6 @@ class FirstStartTest {
         assertThat(result.findings())
                 .singleElement()
                 .asString()
-                .contains("start", "ended by itself with exit code 7", "no room here");
+                .contains("start", "ended by itself with exit status 7", "no room here");
     }
 }

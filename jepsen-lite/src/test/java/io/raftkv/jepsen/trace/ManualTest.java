@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples and the recorders in {@code recordings.md} work as they are printed. */
+/** The examples and the recorders in {@code recordings.md} and {@code recorders.md} work as they are printed. */
 class ManualTest {
 
-    private static final Path MANUAL = Path.of("../raft-core/explorer/recordings.md");
+    private static final Path MANUAL = Path.of("../raft-core/docs");
 
     @TempDir
     private Path directory;
@@ -105,7 +105,8 @@ class ManualTest {
 
     private static List<String> blocks(String language) throws IOException {
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(MANUAL))
+                .matcher(Files.readString(MANUAL.resolve("recordings.md"))
+                        + Files.readString(MANUAL.resolve("recorders.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** {@code kvctl diagnose}. */
 @Command(
         name = "diagnose",
-        description = "Says what is wrong with the cluster and what to do, the most urgent first, and ends with 0 if"
+        description = "Says what is wrong with the cluster and what to do, the most urgent first, and exits with 0 if"
                 + " nothing is. Asks the endpoints and all other members, and changes nothing. With --data-dir or"
                 + " --log, examines only these files.")
 final class DiagnoseClusterCommand extends Subcommand implements Callable<Integer> {

@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
         scope = ScopeType.INHERIT,
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
-        footerHeading = "%nExit codes: ",
+        footerHeading = "%nExit status: ",
         footer = "0 success, 1 request failed, 2 invalid usage.")
 public final class Kvctl {
     private final Charset words;
@@ -176,8 +176,25 @@ public final class Kvctl {
 
     private static int run(CommandWords line, InputStream in, PrintStream out, PrintStream err) {
         var errors = new PrintWriter(err, true, StandardCharsets.UTF_8);
-        var kvctl = new Kvctl(line.charset(), in, out);
-        int code = new CommandLine(kvctl)
+        int code = new Kvctl(line.charset(), in, out)
+                .commandLine()
+                .registerConverter(Endpoint.class, Kvctl::endpoint)
+                .registerConverter(Duration.class, Kvctl::duration)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExpandAtFiles(false)
+                .setOverwrittenOptionsAllowed(
+                        true) // The last one wins, as with etcdctl: scripts add to an alias's flags.
+                .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
+                .setErr(errors)
+                .setParameterExceptionHandler(Kvctl::badUsage)
+                .setExecutionExceptionHandler(Kvctl::failed)
+                .execute(line.words().toArray(String[]::new));
+        out.flush();
+        return code;
+    }
+
+    private CommandLine commandLine() {
+        return new CommandLine(this)
                 .addSubcommand(new PutCommand())
                 .addSubcommand(new GetCommand())
                 .addSubcommand(new DelCommand())
@@ -202,24 +219,11 @@ public final class Kvctl {
                 .addSubcommand(new UserCommand())
                 .addSubcommand(new RoleCommand())
                 .addSubcommand(new AuthCommand())
-                .addSubcommand(new ApplyCommand(kvctl::endpoints, kvctl::connectAs, in))
-                .addSubcommand(ApplyCommand.diff(kvctl::endpoints, kvctl::connectAs, in))
+                .addSubcommand(new ApplyCommand(this::endpoints, this::connectAs, in))
+                .addSubcommand(ApplyCommand.diff(this::endpoints, this::connectAs, in))
                 .addSubcommand(new MakeMirrorCommand())
                 .addSubcommand(new VersionCommand())
-                .addSubcommand(new CommandLine.HelpCommand())
-                .registerConverter(Endpoint.class, Kvctl::endpoint)
-                .registerConverter(Duration.class, Kvctl::duration)
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExpandAtFiles(false)
-                .setOverwrittenOptionsAllowed(
-                        true) // The last one wins, as with etcdctl: scripts add to an alias's flags.
-                .setOut(new PrintWriter(out, true, StandardCharsets.UTF_8))
-                .setErr(errors)
-                .setParameterExceptionHandler(Kvctl::badUsage)
-                .setExecutionExceptionHandler(Kvctl::failed)
-                .execute(line.words().toArray(String[]::new));
-        out.flush();
-        return code;
+                .addSubcommand(new CommandLine.HelpCommand());
     }
 
     KvClient connect() {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "Waits for a lock and holds it, either until this command is ended or while a program runs.",
             "",
             "The program finds the key of the lock in ETCD_LOCK_KEY, and in ETCD_LOCK_REV a number that is higher for"
-                    + " each later holder. kvctl then ends with the program's exit code.",
+                    + " each later holder. kvctl then exits with the program's status.",
             "",
             "If the lock is lost, or its lease is about to expire, kvctl stops the program and the processes that it"
                     + " has started, with SIGTERM and then SIGKILL, and exits with status 1."

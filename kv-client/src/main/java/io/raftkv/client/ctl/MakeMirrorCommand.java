@@ -62,7 +62,7 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
     @Option(
             names = "--dest-user",
             paramLabel = "NAME[:PASSWORD]",
-            description = "As --user, for the other cluster. The user needs the right to read and write the copies.")
+            description = "As --user, for the other cluster. The user needs permission to read and write the copies.")
     private @Nullable String user;
 
     @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "As --password, for the other cluster.")

@@ -27,7 +27,7 @@ final class MemberCommand extends Subcommand {
 
     @Command(
             name = "ok-to-stop",
-            description = "Ends with 0 if a machine may go down now: every keyspace keeps a majority of current"
+            description = "Exits with 0 if a machine may go down now: every keyspace keeps a majority of current"
                     + " replicas without it. Otherwise says why not. Stop only one machine after each answer.")
     int okToStop(
             @Parameters(paramLabel = "MACHINE", description = "The name or hexadecimal id of a member.") String machine,

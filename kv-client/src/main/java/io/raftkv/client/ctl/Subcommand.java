@@ -24,7 +24,7 @@ abstract class Subcommand {
         return spec.commandLine().getErr();
     }
 
-    /** An error that ends the command with exit code 2. */
+    /** An error that ends the command with exit status 2. */
     final ParameterException badUsage(String message) {
         return new ParameterException(spec.commandLine(), message);
     }

@@ -22,7 +22,7 @@ final class TlsArguments {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             defaultValue = "${env:RAFTKV_CACERT}",
-            description = "Use TLS, and trust servers whose certificates these authorities have signed (PEM).")
+            description = "Use TLS, and trust servers whose certificates these CAs have signed (PEM).")
     private @Nullable Path trustedCa;
 
     @Option(

@@ -74,7 +74,7 @@ public final class ServerCommand {
                                     + " the YAML file given by --config-file. The command line takes precedence over the"
                                     + " environment, and both over the file.",
                             "",
-                            "Exit codes: 0 stopped on request; 1 failed while running, such as a broken disk; 2 refused to"
+                            "Exit status: 0 stopped on request; 1 failed while running, such as a broken disk; 2 refused to"
                                     + " start: invalid usage or configuration, a port in use, or a data directory that is"
                                     + " locked, not writable, damaged or another member's; 3 out of memory; 4 this member"
                                     + " was removed from the cluster.");

@@ -131,26 +131,26 @@ final class ServerFlags {
             "--max-client-connections",
             "N",
             10_000,
-            "Maximum number of connections to the client URLs. Further ones are closed at once.");
+            "Maximum number of connections to the client URLs. More are closed at once.");
     private static final Flag MAX_STREAMS = FLAGS.number(
             "--max-concurrent-streams",
             "N",
             Integer.MAX_VALUE,
-            "Maximum number of calls at the same time on one gRPC connection. Further ones wait in the client.");
+            "Maximum number of calls at the same time on one gRPC connection. Others wait in the client.");
     private static final Flag MAX_OPEN_STREAMS = FLAGS.number(
             "--max-open-streams",
             "N",
             50_000,
-            "Maximum number of open streams, and of clients that wait for a lock. Further ones are refused.");
+            "Maximum number of open streams, and of clients that wait for a lock. More are refused.");
     private static final Flag MAX_WAITING_REQUESTS = FLAGS.number(
             "--max-waiting-requests",
             "N",
             16_384,
-            "Maximum number of requests that wait for their responses. Further ones are refused.");
+            "Maximum number of requests that wait for their responses. More are refused.");
     private static final Flag MAX_WATCHES = FLAGS.text(
             "--max-watches",
             "N",
-            "Maximum number of watches. Further ones are refused. Default: as many as fit into a sixteenth of the Java"
+            "Maximum number of watches. More are refused. Default: as many as fit into a sixteenth of the Java"
                     + " heap, about 30000 with 512 MiB");
     private static final Flag MAX_WATCHES_PER_CONNECTION =
             FLAGS.number("--max-watches-per-connection", "N", 10_000, "Maximum number of watches on one connection.");

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "diagnose",
         description = "Says what is wrong with data directories and logs, and which member is the best to recover from."
-                + " Ends with 0 if nothing is wrong. Changes none of the files.")
+                + " Exits with 0 if nothing is wrong. Changes none of the files.")
 public final class DiagnoseFilesCommand implements Callable<Integer> {
     private static final Path STANDARD_INPUT = Path.of("-");
 

@@ -31,7 +31,7 @@ final class LocalReplica {
     /** The pause after the disk has refused something, or a node has failed. */
     static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** How long the first leader waits for the other founders. */
+    /** How long the first leader waits for the other initial members. */
     private static final long FOUNDERS_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final String MISSING = "its data is missing";

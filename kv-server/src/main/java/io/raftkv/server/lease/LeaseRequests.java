@@ -109,7 +109,7 @@ public final class LeaseRequests {
                 .thenCompose(permitted -> onceKnown(() -> renewals.renew(id, caller)));
     }
 
-    /** The remaining time of a lease and, if requested, its keys, which the caller then needs the right to read. */
+    /** The remaining time of a lease and, if requested, its keys, which the caller then needs permission to read. */
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(
             LeaseTimeToLiveRequest request, Caller caller, ResponseLimit room) {
         return replicated.read(() -> {
@@ -130,7 +130,7 @@ public final class LeaseRequests {
         });
     }
 
-    /** The ids of all leases. The caller needs the right to read their keys. */
+    /** The ids of all leases. The caller needs permission to read their keys. */
     public CompletableFuture<LeaseLeasesResponse> all(Caller caller, ResponseLimit room) {
         return replicated.read(() -> {
             var response = LeaseLeasesResponse.newBuilder().setHeader(store.header());

@@ -109,7 +109,7 @@ final class Foreground {
     }
 
     /**
-     * After a signal, stops the servers and ends the JVM with exit code 0. Otherwise the JVM would exit with the
+     * After a signal, stops the servers and ends the JVM with exit status 0. Otherwise the JVM would exit with the
      * signal's code.
      */
     private void stopAtExit(Runnable stop) {

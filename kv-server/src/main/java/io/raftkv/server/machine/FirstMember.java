@@ -70,7 +70,7 @@ public final class FirstMember {
     private final RetirementWatch retirementWatch;
 
     /**
-     * Opens the data and takes part in the cluster. At the first start, waits for the other founders. Adds everything
+     * Opens the data and takes part in the cluster. At the first start, waits for the other initial members. Adds everything
      * that must be closed to {@code parts}.
      *
      * @param waitingPorts tell clients what the server is waiting for

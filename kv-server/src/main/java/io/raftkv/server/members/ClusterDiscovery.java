@@ -184,7 +184,7 @@ final class ClusterDiscovery {
             if (answer.getFounders() != own.getFounders()
                     || answer.getId() == 0
                     || founders.stream().anyMatch(other -> other.id() == answer.getId())) {
-                return waitFor(entry.peerUrl() + " would not form the same cluster; all founders need the same"
+                return waitFor(entry.peerUrl() + " would not form the same cluster; all initial members need the same"
                         + " --initial-cluster and --initial-cluster-token, --initial-cluster-state=auto, and no data");
             }
             founders.add(new ClusterMember(

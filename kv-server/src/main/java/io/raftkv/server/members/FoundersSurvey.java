@@ -56,7 +56,7 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
                 return;
             }
             if (round > SHORT_WAIT_ROUNDS) {
-                waiting.accept("waiting for the other founders");
+                waiting.accept("waiting for the other initial members");
             }
             Pause.beforeStart(Pause.RETRY);
         }
@@ -73,7 +73,7 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
                             + identity.hexClusterId()
                             + "; "
                             + (identity.origin() == ClusterIdentity.Origin.RESTORED ? "the restored backup, " : "")
-                            + "--initial-cluster and --initial-cluster-token must be the same on all founders");
+                            + "--initial-cluster and --initial-cluster-token must be the same on all initial members");
         }
         if (identity.origin() == ClusterIdentity.Origin.RESTORED) {
             throw new StartRefusedException(url + " is already running and belongs to cluster " + theirs

@@ -41,7 +41,7 @@ public final class Meters implements AutoCloseable {
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         FunctionCounter.builder("process.cpu", ProcessHandle.current(), Meters::cpuSeconds)
-                .description("Processor time of this process, in user and kernel mode")
+                .description("CPU time of this process, in user and kernel mode")
                 .baseUnit("seconds")
                 .register(registry);
         Gauge.builder("process.resident.memory", Meters::residentBytes)

@@ -40,7 +40,7 @@ public final class KeyReads {
     /**
      * Answers a Range request from the committed state.
      *
-     * @param caller needs the right to read the keys, in the state that is read
+     * @param caller needs permission to read the keys, in the state that is read
      * @param room limits the memory; a response that does not fit is refused
      */
     public RangeResponse range(RangeRequest request, Caller caller, ResponseLimit room) throws KvException {
@@ -59,7 +59,7 @@ public final class KeyReads {
     /**
      * Answers the first part of a Range request from the committed state.
      *
-     * @param caller needs the right to read the keys, in the state that is read
+     * @param caller needs permission to read the keys, in the state that is read
      * @param enoughBytes the approximate size of the part; a single pair may be larger
      * @param room limits the memory; a part that does not fit is refused
      */
@@ -133,7 +133,7 @@ public final class KeyReads {
     /**
      * Answers a read-only Txn from the committed state; see {@link TxnRoute}.
      *
-     * @param caller needs the right to read the keys of both branches, in the state that is read
+     * @param caller needs permission to read the keys of both branches, in the state that is read
      * @param room limits the memory; a response that does not fit is refused
      */
     public TxnResponse readOnlyTxn(TxnRequest request, Caller caller, ResponseLimit room) throws KvException {

@@ -50,7 +50,7 @@ public final class LeaseTable {
     /**
      * All leases.
      *
-     * @param caller needs the right to read the keys of all leases, as in etcd
+     * @param caller needs permission to read the keys of all leases, as in etcd
      * @param room limits the memory; a longer list is refused
      */
     public List<StoredLease> all(Caller caller, ResponseLimit room) throws KvException {
@@ -91,7 +91,7 @@ public final class LeaseTable {
     /**
      * The keys that are attached to a lease, in order. Empty if the lease does not exist.
      *
-     * @param caller needs the right to read all of them
+     * @param caller needs permission to read all of them
      * @param room limits the memory; a longer list is refused
      */
     public List<ByteString> keysOf(long lease, Caller caller, ResponseLimit room) throws KvException {

@@ -39,7 +39,7 @@ final class TrainingPeers {
     }
 
     /**
-     * Starts the process. It ends with exit code 0 after the load, if requests were answered, and at the latest with this
+     * Starts the process. It ends with exit status 0 after the load, if requests were answered, and at the latest with this
      * process.
      *
      * @param urls the peer URLs of all servers, and then their client URLs; the first server is not started

@@ -33,7 +33,7 @@ public final class Watches implements AutoCloseable {
     public record Settings(Duration progressInterval, int maxFragmentBytes, Limits limits) {}
 
     /**
-     * How many watches may be open. Further ones are refused.
+     * How many watches may be open. More are refused.
      *
      * @param watches the number on this member
      * @param watchesPerConnection the number on one connection
@@ -92,7 +92,7 @@ public final class Watches implements AutoCloseable {
     }
 
     /**
-     * Opens a stream for a client. Each watch needs the right to read its keys, and ends when the client loses it.
+     * Opens a stream for a client. Each watch needs permission to read its keys, and ends when the client loses it.
      *
      * @param connection identifies the client's connection, whose streams share a limit
      */

@@ -122,7 +122,7 @@ record ServerBuild(String classPath, List<String> jvmFlags) {
     private static void requireSuccess(Process process, String what) {
         int exitCode = process.onExit().join().exitValue();
         if (exitCode != 0) {
-            throw new AssertionError(what + " failed with exit code " + exitCode);
+            throw new AssertionError(what + " failed with exit status " + exitCode);
         }
     }
 

@@ -52,7 +52,7 @@ final class OwnLog implements DurableLog {
         if (end - before >= SLOW_FSYNC_NANOS && end >= warnAgainAt) {
             warnAgainAt = end + WARN_EVERY_NANOS;
             LOG.warn(
-                    "disk is slow: writing and forcing a batch took {} ms server={}",
+                    "disk is slow: write and fsync of a batch took {} ms server={}",
                     (end - before) / 1_000_000,
                     Long.toHexString(self));
         }

@@ -55,11 +55,11 @@ final class RaftMetrics {
                 .register(registry);
         this.elections = counter("raft.elections", "How often this server started an election");
         this.fsyncs = Timer.builder("raft.force")
-                .description("Time to write a batch to the log and force it to disk")
+                .description("Time to write a batch to the log and fsync it")
                 .publishPercentileHistogram()
                 .register(registry);
         this.writesPerFsync = DistributionSummary.builder("raft.force.writes")
-                .description("Turns of the consensus loop whose writes shared one force")
+                .description("Write batches per fsync")
                 .register(registry);
         this.entriesPerApply = DistributionSummary.builder("raft.apply.entries")
                 .description("Commands that were applied as one batch")

@@ -29,7 +29,7 @@ import java.util.TreeMap;
  *
  * <p>Times are called {@code now}, in nanoseconds. A reader must ignore fields that it does not know. The first line may be
  * missing, so the file of a {@link JsonTrace} is a recording, too. Other implementations of Raft write a simpler form of
- * steps, which {@code raft-core/explorer/recordings.md} describes.
+ * steps, which {@code raft-core/docs/recordings.md} describes.
  */
 public final class Recording {
 

@@ -133,8 +133,7 @@ final class LogRecovery {
         if (summary.lastIndex() + 1 < nextFirstIndex) {
             throw damageAtEnd(
                     segment,
-                    "everything before entry " + nextFirstIndex
-                            + ", where the next file begins, had been forced to disk");
+                    "everything before entry " + nextFirstIndex + ", where the next file begins, had been fsynced");
         }
     }
 
@@ -207,7 +206,7 @@ final class LogRecovery {
             throw damageAtEnd(
                     segment,
                     "file " + LogStart.PATH + " proves that everything up to entry "
-                            + snapshot.lastIncluded().index() + " had been forced to disk");
+                            + snapshot.lastIncluded().index() + " had been fsynced");
         }
     }
 
@@ -217,8 +216,7 @@ final class LogRecovery {
         long lastIndex = summary.lastIndex();
         if (vouchedIndex > lastIndex) {
             throw damageAtEnd(
-                    segment,
-                    "earlier entries prove that everything up to entry " + vouchedIndex + " had been forced to disk");
+                    segment, "earlier entries prove that everything up to entry " + vouchedIndex + " had been fsynced");
         }
         if (tail.isBlank()) {
             return;

@@ -106,7 +106,7 @@ final class Segment implements AutoCloseable {
             String where = "file " + file.path() + " in data directory " + disk.describe();
             long[] values = CheckedBlock.values(header.flip(), FORMAT, 3, where);
             if (values == null || values[2] != firstIndex) {
-                throw damage(where, 0, firstIndex, "the file exists, so its header had been forced to disk");
+                throw damage(where, 0, firstIndex, "the file exists, so its header had been fsynced");
             }
             IdentityFile.requireSame(new Identity(values[0], values[1]), identity, where);
             return new Segment(disk, file, header, firstIndex);

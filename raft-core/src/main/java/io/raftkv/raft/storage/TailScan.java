@@ -45,7 +45,7 @@ record TailScan(Segment segment, long from) {
                                 index,
                                 "entry " + reader.index() + " at byte " + reader.offset()
                                         + " proves that everything up to entry " + reader.durableIndex()
-                                        + " had been forced to disk");
+                                        + " had been fsynced");
                     }
                 }
             }

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The examples of the README: they run, and they are what the README shows. */
+/** The examples of the manual: they run, and they are what the manual shows. */
 class ReplicatedCounterTest {
 
     private static final int MAX_LINES = 40;
@@ -87,11 +87,11 @@ class ReplicatedCounterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ReplicatedCounter", "TwoCounters"})
-    void theReadmeShowsTheExampleAsItIs(String example) throws IOException {
+    @CsvSource({"ReplicatedCounter, embed.md", "TwoCounters, multi-group.md"})
+    void manualShowsTheExampleAsItIs(String example, String page) throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/raftkv/raft/example/" + example + ".java"));
         String shown = source.substring(source.indexOf("/** ")).strip();
         assertThat(shown.lines().count()).isLessThanOrEqualTo(MAX_LINES);
-        assertThat(Files.readString(Path.of("README.md"))).contains(shown);
+        assertThat(Files.readString(Path.of("docs", page))).contains(shown);
     }
 }

@@ -95,7 +95,7 @@ class DamageTest {
             Files.write(segment(directory, 1), Arrays.copyOf(whole, length));
             assertThatThrownBy(() -> open(directory))
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("everything before entry 15, where the next file begins, had been forced");
+                    .hasMessageContaining("everything before entry 15, where the next file begins, had been fsynced");
         }
         for (int i = Sector.BYTES; i < end; i++) {
             Files.write(segment(directory, 1), whole);

@@ -40,7 +40,7 @@ public final class FaultyDisk implements Disk {
         return this;
     }
 
-    /** The next force of a file fails; later ones succeed, as they do on Linux. */
+    /** The next fsync of a file fails; later ones succeed, as they do on Linux. */
     void failNextForce() {
         failsNextForce = true;
     }

@@ -98,12 +98,12 @@ class LogGapTest {
                     .hasMessageContainingAll(
                             "file log/00000000000000000029.log",
                             "is damaged at byte",
-                            "file log/snapshot proves that everything up to entry 33 had been forced",
+                            "file log/snapshot proves that everything up to entry 33 had been fsynced",
                             REBUILD);
         }
         Files.write(segment(directory, 29), Arrays.copyOf(whole, (int) StoredServer.endOf(entries(29, 33, 1))));
         assertThatThrownBy(() -> open(disk))
-                .hasMessageContaining("earlier entries prove that everything up to entry 42 had been forced");
+                .hasMessageContaining("earlier entries prove that everything up to entry 42 had been fsynced");
     }
 
     @Test

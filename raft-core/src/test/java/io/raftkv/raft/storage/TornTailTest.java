@@ -91,7 +91,7 @@ class TornTailTest {
 
     @Test
     void bytesOfAPayloadThatLookLikeAFrameAreNotTakenForOne() throws Exception {
-        byte[] copy = segmentOfTwoBatches(); // has frames that say that entries up to 4 had been forced
+        byte[] copy = segmentOfTwoBatches(); // has frames that say that entries up to 4 had been fsynced
         try (var storage = openWithLargeSegments(directory)) {
             storage.write(List.of(new Write.Truncate(3)));
             // A client stores a copy of this server's own log.

@@ -155,7 +155,8 @@ public final class AuthChecker implements Checker {
             }
             String rest = accounts.end() == Long.MAX_VALUE
                     ? ""
-                    : "; from event " + accounts.end() + " on, too many changes of rights had no answer to judge more";
+                    : "; from event " + accounts.end()
+                            + " on, too many changes of permissions had no answer to judge more";
             return judged == 0
                     ? new Verdict.Unknown("no request could be judged" + rest)
                     : new Verdict.Valid(judged + " answers agree with the users and roles of their time, " + refused

@@ -130,7 +130,8 @@ record DeclarationFile(Path directory) {
             for (YamlValue entry : role.list("permissions")) {
                 var permission = permission(entry);
                 if (permissions.put(permission.range(), permission) != null) {
-                    throw entry.wrong("repeats the keys of an earlier one; use the type readwrite for both rights");
+                    throw entry.wrong(
+                            "repeats the keys of an earlier one; use the type readwrite for both permissions");
                 }
             }
             roles.put(unique(role.required("name"), names), List.copyOf(permissions.values()));

@@ -107,7 +107,7 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
                         Problem.SLOW_NETWORK,
                         facts.name(peer) + " is slow to answer " + facts.name(server)
                                 + ": most round trips take more than " + Math.round(trip * 1000) + " ms",
-                        "check the network between them, and whether their processors are busy");
+                        "check the network between them, and whether their CPUs are busy");
             }
         }
     }

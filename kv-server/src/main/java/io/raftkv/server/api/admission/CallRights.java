@@ -50,7 +50,7 @@ public enum CallRights {
             "v3lockpb.Lock/Unlock"),
 
     /**
-     * Each watch needs the right to read its keys. Everybody may open the stream, because clients expect that a watch is
+     * Each watch needs permission to read its keys. Everybody may open the stream, because clients expect that a watch is
      * refused, and not the stream.
      */
     OF_EACH_WATCH("etcdserverpb.Watch/Watch"),
@@ -130,7 +130,8 @@ public enum CallRights {
     static CallRights of(String call) {
         var rights = ALL.get(call);
         if (rights == null) {
-            throw new IllegalStateException("the rights for the call " + call + " are not known: add it to CallRights");
+            throw new IllegalStateException(
+                    "the permissions for the call " + call + " are not known: add it to CallRights");
         }
         return rights;
     }

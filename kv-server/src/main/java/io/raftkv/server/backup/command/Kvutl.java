@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
         usageHelpAutoWidth = true,
-        footerHeading = "%nExit codes: ",
+        footerHeading = "%nExit status: ",
         footer = "0 success, 1 failure, 2 invalid usage.")
 public final class Kvutl implements Runnable {
     @Spec

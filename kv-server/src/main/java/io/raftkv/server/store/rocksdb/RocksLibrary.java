@@ -101,7 +101,7 @@ final class RocksLibrary {
             throw new StorageException(
                     "RocksDB's native library cannot be unpacked to " + System.getProperty("java.io.tmpdir") + ": "
                             + FileTrouble.reason(e)
-                            + ": make room or give the right to write there, or choose another directory with "
+                            + ": make room or allow writing there, or choose another directory with "
                             + "RAFTKV_JAVA_OPTS=-Djava.io.tmpdir=DIR",
                     e);
         }

@@ -55,7 +55,7 @@ public final class ChangedClasses {
         var options = List.of("--release", "21", "-proc:none", "-nowarn", "-Xlint:none");
         var classes = compile(ToolProvider.getSystemJavaCompiler(), sources, options, errors);
         if (classes.isEmpty()) {
-            throw new IllegalStateException("the planted mistake does not compile: " + errors.getDiagnostics());
+            throw new IllegalStateException("the injected bug does not compile: " + errors.getDiagnostics());
         }
         return classes;
     }

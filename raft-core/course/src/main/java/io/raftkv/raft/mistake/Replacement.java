@@ -42,7 +42,7 @@ public record Replacement(String module, String type, String oldText, String new
             throw new IllegalStateException(
                     "the source of " + type + " must contain this text exactly once, but contains it "
                             + (first < 0 ? "never" : "more than once") + ": '" + oldText
-                            + "'; adapt the planted mistake to the current source");
+                            + "'; adapt the injected bug to the current source");
         }
         return source.substring(0, first) + newText + source.substring(first + oldText.length());
     }

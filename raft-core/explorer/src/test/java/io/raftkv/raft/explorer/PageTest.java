@@ -337,7 +337,7 @@ class PageTest {
     void recordedDiskLosesWhatWasNotForced() throws IOException {
         browser.evaluate("openLesson('torn-log-tail-against-a-damaged-middle').then(() => '')");
         browser.evaluate("play.goTo(play.actions.indexOf('x3') + 1) + ''");
-        assertThat(text("#why .changes")).contains("S3 loses an entry that was not forced");
+        assertThat(text("#why .changes")).contains("S3 loses an entry that was not durable");
     }
 
     /** A trace is what a node writes with a JsonTrace: the steps, without what only a recording has. */

@@ -10,7 +10,7 @@ public final class AcknowledgedButNotForced implements Scenario {
 
     @Override
     public Lesson lesson() {
-        return new Lesson("acknowledged-but-not-forced", "Acknowledged but not forced", "D 10.2.1", """
+        return new Lesson("acknowledged-but-not-forced", "Acknowledged before the fsync", "D 10.2.1", """
                 S3 is disconnected. A client of S1 sets x to 1. S1 and S2 are a majority, so the entry is committed and
                 the client gets its answer. Then the power fails, and only S2 and S3 restart.
 
@@ -26,7 +26,7 @@ public final class AcknowledgedButNotForced implements Scenario {
                 committed x=1 still had it. S2 and S3 agreed on a log without it, and when S1 restarted, it had to
                 delete the entry. But the client had been told that x is 1.
 
-                The same rule applies to the leader's own disk: its copy counts only when it is forced. That is why the
+                The same rule applies to the leader's own disk: its copy counts only after its fsync. That is why the
                 leader may write to its disk in parallel with its followers, instead of before them.
                 """);
     }

@@ -31,7 +31,7 @@ public final class CrashInTheMiddleOfASnapshotInstall implements Scenario {
                 So at no moment could a crash leave a log without its beginning, or a state that does not match the log.
                 A server that restarted with such a mixture would apply entries to the wrong state without noticing.
 
-                Chunks are forced to disk when all of them have arrived. So after the first crash they had to be sent
+                Chunks are fsynced when all of them have arrived. So after the first crash they had to be sent
                 again, but not after the second.
                 """);
     }

@@ -21,7 +21,7 @@ public final class SnapshotForASlowFollower implements Scenario {
                 took a snapshot of its state and sent it in chunks. Chunks are separate from other messages, so
                 heartbeats continued.
 
-                S3 stored the chunks separately until all of them had arrived and were forced to disk. Then it replaced
+                S3 stored the chunks separately until all of them had arrived and were fsynced. Then it replaced
                 its log by an empty one that begins after the snapshot, and its state by the snapshot. A snapshot
                 contains the index and term of its last entry, so the next AppendEntries can refer to it as
                 prevLogIndex. It also contains the configuration, which was in the log. From then on, replication

@@ -25,7 +25,7 @@ public final class SplitVote implements Scenario {
 
                 Each candidate drew a new random election timeout. S4's was longer, so S4 was still waiting when S1
                 requested votes in the next term. In a new term, all servers can vote again. A split vote can repeat
-                itself, but this becomes less likely with each round. That is why new timeouts are drawn each time.
+                itself, but this becomes less likely with each round. That is why new timeouts are random each time.
                 """);
     }
 

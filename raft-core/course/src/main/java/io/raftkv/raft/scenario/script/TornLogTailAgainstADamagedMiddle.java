@@ -25,11 +25,11 @@ public final class TornLogTailAgainstADamagedMiddle implements Scenario {
                 Both times, S3 finds bytes with a wrong checksum when it starts. Predict: may it delete them and
                 continue?
                 """, """
-                The entry at the end had not been forced, so S3 had not acknowledged it, and no server relied on it.
+                The entry at the end had not been fsynced, so S3 had not acknowledged it, and no server relied on it.
                 Recovery discarded the incomplete entry, and S3 received it again. That can happen at every power
                 failure, and no operator has to act.
 
-                The damaged entry was followed by intact ones. So it had been forced and acknowledged, and the leader
+                The damaged entry was followed by intact ones. So it had been fsynced and acknowledged, and the leader
                 had counted it. If S3 had truncated its log there, it would have voted without knowing what it had
                 acknowledged. With one more such server, a committed entry could be lost. So S3 did not start. Its
                 message named the file, the position and the solution: rebuild this member from its peers.

@@ -15,7 +15,7 @@ public final class VoteSurvivesACrash implements Scenario {
                 restarts, S1 is disconnected, and S2 asks S3 for its vote.
 
                 There are two runs. In the second one, the disk of S3 reports writes as complete but loses them, as many
-                disks do if they are not told to force the data.
+                disks do if they are not told to fsync the data.
 
                 Predict for each run: does S3 remember its vote? In which term can S2 lead?
                 """, """
@@ -28,8 +28,8 @@ public final class VoteSurvivesACrash implements Scenario {
                 S3 counted twice. From then on, none of Raft's guarantees holds: two different entries can have the same
                 index and term.
 
-                No program can compensate for a disk that lies. But it can force the disk wherever necessary, and be
-                tested for missing forces. That is the purpose of the simulated disk.
+                No program can compensate for a disk that lies. But it can call fsync wherever necessary, and be
+                tested for missing fsyncs. That is the purpose of the simulated disk.
                 """);
     }
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "exercise",
         description = "Write Raft yourself, one rule at a time, with a judge that shows you your own bug.",
-        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {"0:passed", "1:not passed", "2:the command line, a folder or a file cannot be used"})
 public final class ExerciseCommand {
 

@@ -69,7 +69,7 @@ class JudgeTest {
     @Test
     void pageForTeachersListsThreeMisunderstandingsOfEachExercise() throws IOException {
         var byExercise = WrongSolution.ALL.stream().collect(Collectors.groupingBy(WrongSolution::exercise));
-        String page = Files.readString(Path.of("teaching.md"));
+        String page = Files.readString(Path.of("../docs/teaching.md"));
 
         assertThat(Course.EXERCISES)
                 .filteredOn(exercise -> !exercise.isBugHunt())

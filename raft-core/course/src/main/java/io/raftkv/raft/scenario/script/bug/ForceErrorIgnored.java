@@ -13,13 +13,13 @@ public final class ForceErrorIgnored implements Scenario {
     public Lesson lesson() {
         return new Lesson(
                 "bug-force-error-ignored",
-                "Known bug: the force that succeeds after one that failed",
+                "Known bug: the fsync that succeeds after one that failed",
                 "P Figure 2, persistent state",
                 """
-                S3 is down, so every entry needs S2. S2 receives one, writes it and forces its disk. The disk reports an
+                S3 is down, so every entry needs S2. S2 receives one, writes it and calls fsync. The disk reports an
                 error, but only once.
 
-                Predict: should S2 try again? What would a second force report, and what would that prove?
+                Predict: should S2 try again? What would a second fsync report, and what would that prove?
                 """,
                 """
                 There (PostgreSQL 2018 and many others): PostgreSQL, like other systems that then found the same bug,
@@ -44,7 +44,7 @@ public final class ForceErrorIgnored implements Scenario {
             stage.passHeartbeats(1);
         });
         Server s2 = stage.server(2);
-        stage.say("The next force of S2's disk will fail. The one after it would succeed.");
+        stage.say("The next fsync of S2's disk will fail. The one after it would succeed.");
         s2.disk().failNextForce();
         stage.letGoWrong("S2 stops");
         Request write = stage.write(1, "x=1");

@@ -11,21 +11,21 @@ public final class SnapshotNotForced implements Scenario {
     @Override
     public Lesson lesson() {
         return new Lesson(
-                "bug-snapshot-not-forced", "Known bug: a snapshot that was renamed, but not forced", "P 7", """
+                "bug-snapshot-not-forced", "Known bug: a snapshot that was renamed, but not fsynced", "P 7", """
                 S3 receives a snapshot and loses power twice: first before it could acknowledge the snapshot, and then
-                as soon as the acknowledgement has arrived. Each time, everything that its disk had not forced is lost:
+                as soon as the acknowledgement has arrived. Each time, everything that its disk had not fsynced is lost:
                 contents, names and renamings.
 
                 Predict: what may S3 find when it restarts, and what must it find if S1 believes that S3 has entry 10?
                 """, """
                 There (SOFAJRaft 227 and 481): SOFAJRaft wrote a received snapshot and its metadata to temporary files
-                and renamed them, but did not force them before. After a power loss, there was a snapshot with the right
+                and renamed them, but did not fsync them before. After a power loss, there was a snapshot with the right
                 name and no content, and the log before it had been deleted.
 
                 Why: renaming is atomic for running programs. But on the disk, it can become durable before the content
                 of the file does.
 
-                Here: first the contents are forced, then the names, and then the note that the snapshot is complete.
+                Here: first the contents are fsynced, then the names, and then the note that the snapshot is complete.
                 Only then does the log begin after the snapshot, and only after all of this is the snapshot
                 acknowledged. The guards are InboxReceiver#makeNote, CheckedFile#write and LogReset.
                 """);

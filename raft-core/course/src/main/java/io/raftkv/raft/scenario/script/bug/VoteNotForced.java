@@ -22,7 +22,7 @@ public final class VoteNotForced implements Scenario {
                 """,
                 """
                 There (LogCabin's notes): several implementations sent the vote before they wrote it to disk, or wrote
-                it without forcing it. A server that lost power forgot its vote and voted again, which led to two
+                it without an fsync. A server that lost power forgot its vote and voted again, which led to two
                 leaders in one term.
 
                 Why: a vote is a promise, so it must be durable before another server relies on it. The same holds for a

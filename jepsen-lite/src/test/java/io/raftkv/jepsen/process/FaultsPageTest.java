@@ -1,0 +1,59 @@
+package io.raftkv.jepsen.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.Nemesis;
+import io.raftkv.jepsen.node.NodeWorld;
+import io.raftkv.jepsen.workload.Workloads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The manual lists the faults and the workloads that the tester has. */
+class FaultsPageTest {
+
+    private static final String HEADER =
+            "| `--nemesis` | what happens | simulation | processes | programs |\n|---|---|---|---|---|\n";
+
+    @Test
+    void pageHasEveryFaultAndWhereItWorks() throws IOException {
+        List<String> withProcesses =
+                ProcessDraw.of(ProcessOptions.USUAL, null, null).faults();
+        var table = new StringBuilder(HEADER);
+        Stream.concat(Nemeses.all().stream(), Nemeses.ofProcesses().stream())
+                .forEach(fault -> table.append("| `%s` | %s | %s | %s | %s |\n"
+                        .formatted(
+                                fault.name(),
+                                fault.description(),
+                                mark(Nemeses.all().contains(fault)),
+                                fault.name().equals("disk-full")
+                                        ? "as root"
+                                        : mark(withProcesses.contains(fault.name())),
+                                mark(NodeWorld.nemeses().contains(fault.name())))));
+
+        String page = Files.readString(Path.of("docs/faults.md"));
+        int start = page.indexOf(HEADER);
+        String right = page.substring(0, start) + table + page.substring(page.indexOf("\n\n", start) + 1);
+        Files.writeString(Path.of("target/faults.md"), right);
+        assertThat(page).as("copy target/faults.md to docs/faults.md").isEqualTo(right);
+    }
+
+    private static String mark(boolean works) {
+        return works ? "yes" : "no";
+    }
+
+    @Test
+    void everyWorkloadAndEveryFaultOfKeyspacesHasARow() throws IOException {
+        assertRows("workloads", Workloads.all().stream().map(Workloads.Entry::name));
+        assertRows("keyspaces", Nemeses.ofKeyspaces().stream().map(Nemesis::name));
+    }
+
+    private static void assertRows(String page, Stream<String> names) throws IOException {
+        assertThat(Files.readString(Path.of("docs", page + ".md")))
+                .contains(names.map(name -> "\n| `" + name + "` |").toList());
+    }
+}

@@ -1,0 +1,148 @@
+package io.raftkv.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Everything that the manual refers to exists. */
+@Tag("slow")
+class ManualIT {
+
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final List<String> MODULES =
+            List.of("raft-core", "kv-server", "kv-client", "jepsen-lite", "benchmarks");
+    private static final Pattern SCRIPT = Pattern.compile("(?:[a-z-]+/bin|\\.ci)/[a-z/-]*[a-z]");
+
+    /** Flags of other programs, and flags that a page names because we lack them. */
+    private static final Set<String> OTHER_FLAGS =
+            Set.of(("--auth-jwt-token --cors --debug --discovery-srv --keepalive-time"
+                            + " --max-recv-bytes --no-block --peer-crl-file --print --progress-notify --storage --stream"
+                            + " --enable-native-access --sun-misc-unsafe-memory-access")
+                    .split(" ", -1));
+
+    private static Programs programs;
+    private static List<Page> pages;
+
+    @BeforeAll
+    static void read() throws Exception {
+        programs = new Programs();
+        pages = pagesIn(ROOT);
+    }
+
+    private static List<Page> pagesIn(Path root) throws IOException {
+        var found = new ArrayList<>(List.of(Page.read(root.resolve("README.md"))));
+        for (String module : MODULES) {
+            try (var files = Files.walk(root.resolve(module))) {
+                files.filter(file -> file.toString().endsWith(".md"))
+                        .filter(file -> isPage(root.relativize(file).toString().replace('\\', '/')))
+                        .forEach(file -> found.add(Page.read(file)));
+            }
+        }
+        return found;
+    }
+
+    private static boolean isPage(String path) {
+        return !path.contains("/target/") && !path.contains("/resources/");
+    }
+
+    private static List<String> findings(List<Page> all, Function<Page, Stream<String>> check) {
+        return all.stream()
+                .flatMap(page -> check.apply(page).map(finding -> page.file() + ": " + finding))
+                .toList();
+    }
+
+    @Test
+    void everyLinkInTheCheckoutLeadsToAFileAndAHeading() {
+        assertThat(findings(pages, Page::deadLinks)).isEmpty();
+    }
+
+    @Test
+    void archiveHasAllPagesAndEverythingThatTheyLinkTo(@TempDir Path directory) throws Exception {
+        String name = System.getProperty("raftkv.archive");
+        String archive = ROOT.resolve("target/" + name + ".tar.gz").toString();
+        var tar = new ProcessBuilder("tar", "-xzf", archive, "-C", directory.toString()).start();
+        assertThat(tar.waitFor()).as("the exit status of tar").isZero();
+
+        var shipped = pagesIn(directory.resolve(name));
+        assertThat(shipped).hasSameSizeAs(pages);
+        assertThat(findings(shipped, Page::deadLinks)).isEmpty();
+    }
+
+    @Test
+    void everyPageIsAtMostTwoLinksFromTheReadme() {
+        var reached = linkedFrom(Stream.of(ROOT.resolve("README.md"))).toList();
+        var unreached = new ArrayList<>(pages.stream().skip(1).map(Page::file).toList());
+        unreached.removeAll(reached);
+        unreached.removeAll(linkedFrom(reached.stream()).toList());
+        assertThat(unreached).isEmpty();
+    }
+
+    private static Stream<Path> linkedFrom(Stream<Path> files) {
+        return files.filter(file -> file.toString().endsWith(".md"))
+                .map(Page::read)
+                .flatMap(page -> page.links().stream().map(page::target));
+    }
+
+    @Test
+    void everyScriptExists() {
+        assertThat(findings(
+                        pages,
+                        page -> page.code().stream()
+                                .flatMap(code -> SCRIPT.matcher(code).results().map(MatchResult::group))
+                                .filter(script -> !Files.isRegularFile(ROOT.resolve(script)))))
+                .isEmpty();
+    }
+
+    @Test
+    void everyCommandHasTheSubcommandsAndFlagsThatItIsGiven() {
+        assertThat(findings(
+                        pages,
+                        page -> page.code().stream()
+                                .flatMap(code ->
+                                        programs.unknownWords(code).stream().map(word -> word + " in " + code))))
+                .isEmpty();
+    }
+
+    @Test
+    void everyFlagWithoutACommandBelongsToSomeProgram() {
+        assertThat(findings(
+                        pages,
+                        page -> page.code().stream()
+                                .filter(code -> code.startsWith("--") || isSubcommand(code))
+                                .flatMap(Programs::flagsIn)
+                                .filter(flag -> !programs.haveFlag(flag) && !OTHER_FLAGS.contains(flag))))
+                .isEmpty();
+    }
+
+    /** Such as {@code member add --learner}, where the text has named the program. */
+    private static boolean isSubcommand(String code) {
+        return programs.haveSubcommand(code.split(" ", -1)[0]);
+    }
+
+    @Test
+    void wrongCommandsAndLinksAreNoticed(@TempDir Path directory) throws IOException {
+        var page = Page.read(Files.writeString(directory.resolve("a.md"), """
+                # A `title`
+                [good](#a-title) [bad](a.md#other) ![bad](b.png) `kvctl --keyspace a member ad`
+                ```console
+                $ kv-server/bin/kvutl snapshot restore f \\
+                    --name=a --learner
+                ```
+                """));
+        assertThat(page.deadLinks()).containsExactly("a.md#other", "b.png");
+        assertThat(page.code()).flatMap(programs::unknownWords).containsExactly("ad", "--learner");
+    }
+}

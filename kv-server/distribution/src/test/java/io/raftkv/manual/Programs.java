@@ -1,0 +1,131 @@
+package io.raftkv.manual;
+
+import io.raftkv.server.config.ServerCommand;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.platform.commons.support.ReflectionSupport;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** The subcommands and flags of this project's programs, as their code declares them. */
+final class Programs {
+
+    private static final Pattern LONG_FLAG = Pattern.compile("--[a-z][a-z-]*");
+    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\$\\{\\{.*?}}|\\S)+");
+
+    /** What follows these is not for the program. */
+    private static final Set<String> ENDS = Set.of("--", "#", "|", "&&", ">");
+
+    private final Map<String, CommandSpec> byName = new HashMap<>();
+
+    Programs() throws ReflectiveOperationException {
+        var help = new StringWriter();
+        ServerCommand.parse(List.of("--help"), Map.of(), new PrintWriter(help));
+        byName.put("kv-server", withFlagsOf(help.toString()));
+
+        var scenario = Class.forName("io.raftkv.raft.scenario.command.CommandLine");
+        var usage = ReflectionSupport.tryToReadFieldValue(scenario.getDeclaredField("USAGE"), null);
+        byName.put("scenario", withFlagsOf((String) usage.toOptional().orElseThrow()));
+
+        var kvctl = create("client.ctl.Kvctl", StandardCharsets.UTF_8, InputStream.nullInputStream(), System.out);
+        var commandLine = kvctl.getClass().getDeclaredMethod("commandLine");
+        byName.put("kvctl", ((CommandLine) ReflectionSupport.invokeMethod(commandLine, kvctl)).getCommandSpec());
+
+        add("exercise", create("raft.exercise.command.ExerciseCommand", new PrintWriter(new StringWriter())));
+        add("kvutl", create("server.backup.command.Kvutl"));
+        for (String name : List.of("backup.command.SnapshotFile", "backup.command.Recover", "diagnose.DiagnoseFiles")) {
+            addSubcommand("kvutl", create("server." + name + "Command", System.out));
+        }
+        add("cluster", create("server.localcluster.ClusterCommand"));
+        add("jepsen-lite", create("jepsen.command.JepsenLite"));
+        for (String name : List.of("List", "Run", "Explore", "Replay", "Shrink", "Check", "Lesson")) {
+            addSubcommand("jepsen-lite", create("jepsen.command." + name + "Command"));
+        }
+        addSubcommand("jepsen-lite", create("jepsen.report.ServeCommand"));
+        add("compare", create("benchmarks.compare.CompareMain"));
+        add("failover", create("benchmarks.compare.failover.FailoverCommand"));
+        add("growth", create("benchmarks.growth.GrowthCommand"));
+        add("puts", create("benchmarks.load.PutsCommand"));
+    }
+
+    private static Object create(String name, Object... arguments) throws ReflectiveOperationException {
+        var constructor = Stream.of(Class.forName("io.raftkv." + name).getDeclaredConstructors())
+                .filter(each -> each.getParameterCount() == arguments.length)
+                .findFirst()
+                .orElseThrow();
+        constructor.setAccessible(true);
+        return constructor.newInstance(arguments);
+    }
+
+    private void add(String name, Object command) {
+        byName.put(name, new CommandLine(command).getCommandSpec());
+    }
+
+    private void addSubcommand(String program, Object command) {
+        byName.get(program).commandLine().addSubcommand(command);
+    }
+
+    private static CommandSpec withFlagsOf(String help) {
+        var command = CommandSpec.create();
+        flagsIn(help)
+                .distinct()
+                .forEach(flag -> command.addOption(
+                        CommandLine.Model.OptionSpec.builder(flag).build()));
+        return command;
+    }
+
+    static Stream<String> flagsIn(String text) {
+        return LONG_FLAG.matcher(text).results().map(MatchResult::group);
+    }
+
+    /** Whether any subcommand of any program has this flag. */
+    boolean haveFlag(String flag) {
+        return byName.values().stream().anyMatch(command -> hasFlag(command, flag));
+    }
+
+    /** Whether any program has this subcommand. */
+    boolean haveSubcommand(String name) {
+        return byName.values().stream()
+                .anyMatch(command -> command.subcommands().containsKey(name));
+    }
+
+    private static boolean hasFlag(CommandSpec command, String flag) {
+        return command.optionsMap().containsKey(flag)
+                || command.subcommands().values().stream().anyMatch(sub -> hasFlag(sub.getCommandSpec(), flag));
+    }
+
+    /** The subcommands and flags in a command line that its program lacks; none if it is not one of our programs. */
+    List<String> unknownWords(String line) {
+        var words = WORD.matcher(line).results().map(MatchResult::group).iterator();
+        var command = words.hasNext() ? byName.get(words.next().replaceFirst(".*bin/", "")) : null;
+        var unknown = new ArrayList<String>();
+        while (command != null && words.hasNext()) {
+            String word = words.next().replace("[", "").replace("]", "");
+            if (ENDS.contains(word)) {
+                break;
+            } else if (word.startsWith("-")) {
+                var option = command.optionsMap().get(word.split("=", -1)[0]);
+                if (option == null) {
+                    unknown.add(word);
+                } else if (option.arity().min() > 0 && !word.contains("=") && words.hasNext()) {
+                    words.next();
+                }
+            } else if (command.subcommands().containsKey(word)) {
+                command = command.subcommands().get(word).getCommandSpec();
+            } else if (!command.subcommands().isEmpty() && word.matches("[a-z-]+")) {
+                unknown.add(word);
+            }
+        }
+        return unknown;
+    }
+}
