@@ -21,8 +21,8 @@ class FaultsPageTest {
 
     @Test
     void pageHasEveryFaultAndWhereItWorks() throws IOException {
-        List<String> withProcesses =
-                ProcessDraw.of(ProcessOptions.USUAL, null, null).faults();
+        List<String> withProcesses = ProcessDraw.of(ProcessOptions.USUAL, /* workload= */ null, /* nemesis= */ null)
+                .faults();
         var table = new StringBuilder(HEADER);
         Stream.concat(Nemeses.all().stream(), Nemeses.ofProcesses().stream())
                 .forEach(fault -> table.append("| `%s` | %s | %s | %s | %s |\n"
@@ -36,6 +36,7 @@ class FaultsPageTest {
                                 mark(NodeWorld.nemeses().contains(fault.name())))));
 
         String page = Files.readString(Path.of("docs/faults.md"));
+        assertThat(page).contains(HEADER);
         int start = page.indexOf(HEADER);
         String right = page.substring(0, start) + table + page.substring(page.indexOf("\n\n", start) + 1);
         Files.writeString(Path.of("target/faults.md"), right);

@@ -26,10 +26,10 @@ class ManualIT {
             List.of("raft-core", "kv-server", "kv-client", "jepsen-lite", "benchmarks");
     private static final Pattern SCRIPT = Pattern.compile("(?:[a-z-]+/bin|\\.ci)/[a-z/-]*[a-z]");
 
-    /** Flags of other programs, and flags that a page names because we lack them. */
+    /** Flags of shell scripts and of other programs, and flags that a page names because we lack them. */
     private static final Set<String> OTHER_FLAGS =
             Set.of(("--auth-jwt-token --cors --debug --discovery-srv --keepalive-time"
-                            + " --max-recv-bytes --no-block --peer-crl-file --print --progress-notify --storage --stream"
+                            + " --max-recv-bytes --no-block --peer-crl-file --print --progress-notify --storage.tsdb.retention.time --stream"
                             + " --enable-native-access --sun-misc-unsafe-memory-access")
                     .split(" ", -1));
 
@@ -77,14 +77,18 @@ class ManualIT {
         assertThat(tar.waitFor()).as("the exit status of tar").isZero();
 
         var shipped = pagesIn(directory.resolve(name));
-        assertThat(shipped).hasSameSizeAs(pages);
+        assertThat(shipped)
+                .map(page -> directory.resolve(name).relativize(page.file()))
+                .containsExactlyInAnyOrderElementsOf(
+                        pages.stream().map(page -> ROOT.relativize(page.file())).toList());
         assertThat(findings(shipped, Page::deadLinks)).isEmpty();
     }
 
     @Test
     void everyPageIsAtMostTwoLinksFromTheReadme() {
         var reached = linkedFrom(Stream.of(ROOT.resolve("README.md"))).toList();
-        var unreached = new ArrayList<>(pages.stream().skip(1).map(Page::file).toList());
+        var unreached = new ArrayList<>(pages.stream().map(Page::file).toList());
+        unreached.remove(ROOT.resolve("README.md"));
         unreached.removeAll(reached);
         unreached.removeAll(linkedFrom(reached.stream()).toList());
         assertThat(unreached).isEmpty();
@@ -141,8 +145,16 @@ class ManualIT {
                 $ kv-server/bin/kvutl snapshot restore f \\
                     --name=a --learner
                 ```
+                ```sh machines
+                journalctl --unit=a | kvctl diagnose --logs=-
+                ```
+                ```yaml
+                - run: jepsen-lite run --without
+                ```
                 """));
         assertThat(page.deadLinks()).containsExactly("a.md#other", "b.png");
-        assertThat(page.code()).flatMap(programs::unknownWords).containsExactly("ad", "--learner");
+        assertThat(page.code())
+                .flatMap(programs::unknownWords)
+                .containsExactly("ad", "--learner", "--logs=-", "--without");
     }
 }

@@ -20,11 +20,11 @@ import picocli.CommandLine.Model.CommandSpec;
 /** The subcommands and flags of this project's programs, as their code declares them. */
 final class Programs {
 
-    private static final Pattern LONG_FLAG = Pattern.compile("--[a-z][a-z-]*");
+    private static final Pattern LONG_FLAG = Pattern.compile("--[a-z][a-z.-]*[a-z]");
     private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\$\\{\\{.*?}}|\\S)+");
 
     /** What follows these is not for the program. */
-    private static final Set<String> ENDS = Set.of("--", "#", "|", "&&", ">");
+    private static final Set<String> ENDS = Set.of("--", "#", ">");
 
     private final Map<String, CommandSpec> byName = new HashMap<>();
 
@@ -106,6 +106,12 @@ final class Programs {
 
     /** The subcommands and flags in a command line that its program lacks; none if it is not one of our programs. */
     List<String> unknownWords(String line) {
+        return Stream.of(line.split(" (\\||&&) ", -1))
+                .flatMap(part -> unknownWordsOfOne(part).stream())
+                .toList();
+    }
+
+    private List<String> unknownWordsOfOne(String line) {
         var words = WORD.matcher(line).results().map(MatchResult::group).iterator();
         var command = words.hasNext() ? byName.get(words.next().replaceFirst(".*bin/", "")) : null;
         var unknown = new ArrayList<String>();

@@ -16,6 +16,7 @@ class FlagsPageTest {
     @Test
     void pageHasEveryFlagWithItsDescriptionAndDefault() throws IOException {
         String page = Files.readString(Path.of("docs/flags.md"));
+        assertThat(page).contains(HEADER);
         String right = page.substring(0, page.indexOf(HEADER))
                 + HEADER
                 + ServerFlags.ALL.values().stream().map(FlagsPageTest::row).collect(Collectors.joining());
@@ -26,6 +27,7 @@ class FlagsPageTest {
     private static String row(Flag flag) {
         String usage = flag.name() + (flag.placeholder().isEmpty() ? "" : "=" + flag.placeholder());
         String[] parts = flag.description()
+                .replace("|", "\\|")
                 .replaceAll("--[a-z-]+(=[\\w=]+)?|<name>\\.data", "`$0`")
                 .split(" Default: ", 2);
         return "| `%s` | %s | %s |\n".formatted(usage, parts[0], parts.length > 1 ? parts[1] : "");

@@ -28,7 +28,7 @@ final class ReplicatedCounter implements InMemoryStateMachine.State<Long> {
 
     @Override
     public Long apply(ByteBuffer command) {
-        return value += command.getLong();
+        return command.remaining() == Long.BYTES ? value += command.getLong() : value; // must not throw
     }
 
     @Override
