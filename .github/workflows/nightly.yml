@@ -19,11 +19,11 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: raft-core/bin/explorer --print
+      - run: raft-core/bin/explorer --print && kv-server/bin/cluster --help && kv-client/bin/kvctl --help
       # The page in Chromium, which this machine has, and an example of each planted mistake.
       - run: >
           mvn -B -pl raft-core/explorer -am test -Draftkv.explorer.page=true
-          -Dtest='PageTest,ForeignRecordingsTest,MistakesTest' -Dsurefire.failIfNoSpecifiedTests=false
+          -Dtest='PageTest,ForeignRecordingsTest,LiveClusterTest,MistakesTest' -Dsurefire.failIfNoSpecifiedTests=false
 
   lessons:
     runs-on: ubuntu-latest

@@ -55,6 +55,9 @@ const recordings = new RecordingFiles(json("recordings"), {
 });
 const stillness = matchMedia("(prefers-reduced-motion: reduce)");
 
+/** Only on the page that a local cluster serves. */
+const live = location.protocol === "http:" && location.pathname.endsWith("/live") ? new Live(play, player, network) : null;
+
 let addressTimer = 0;
 
 /** Not after each step of a fast run, because browsers limit how often a page may do this. */
@@ -95,6 +98,10 @@ function showAll(from, isPassage = false) {
     why.show(isPassage ? from : null);
     byId("side").scrollTop = 0;
     timeline.show();
+    if (live) {
+        live.show();
+        return;
+    }
     clearTimeout(addressTimer);
     addressTimer = setTimeout(writeAddress, 200);
     byId("lesson").value = lesson.chosen?.id ?? "";
@@ -117,6 +124,9 @@ async function recordingOfPage() {
 
 /** Opens the run in the address, or a new one. A page that was made for one recording has no core, and opens that. */
 async function openAddress() {
+    if (live) {
+        return;
+    }
     const [run, lessonId] = location.hash.slice(1).split("&");
     if (!hasCore) {
         play.playBack(await recordingOfPage(), run.includes("@") ? Play.parse(run).at : undefined);
@@ -163,8 +173,10 @@ function theoryLink(text) {
 }
 
 const hasCore = "begin" in raftCores[""];
-document.body.classList.toggle("player", !hasCore);
-if (!hasCore) {
+document.body.classList.toggle("player", !hasCore || live !== null);
+if (live) {
+    byId("motto").textContent = why.source.whose.startsWith("your") ? `Real servers, live, with ${why.source.whose}.` : "Real servers, live.";
+} else if (!hasCore) {
     byId("motto").textContent = "A recording.";
 } else if (why.source.whose.startsWith("your")) {
     byId("motto").textContent = `Runs ${why.source.whose}.`;
@@ -206,7 +218,7 @@ addEventListener("hashchange", openAddress);
 
 addEventListener("keydown", event => {
     const isTyping = event.target.matches?.("select, input:not([type=range])");
-    if (event.ctrlKey || event.metaKey || event.altKey || isTyping || document.querySelector("dialog[open]")) {
+    if (event.ctrlKey || event.metaKey || event.altKey || isTyping || document.querySelector("dialog[open]") || !play.views) {
         return;
     }
     const onButton = event.target.matches?.("button");
@@ -214,8 +226,8 @@ addEventListener("keydown", event => {
         ArrowRight: () => play.next(),
         ArrowLeft: () => play.goTo(play.at - 1),
         Home: () => play.goTo(0),
-        End: () => play.goTo(play.actions.length),
-        " ": onButton ? null : () => player.toggle(),
+        End: () => live ? live.resume() : play.goTo(play.actions.length),
+        " ": onButton ? null : () => live ? live.toggle() : player.toggle(),
         a: () => play.deliverAll(),
         m: () => network.messages.focus(),
         "?": () => byId("manual").showModal(),

@@ -120,16 +120,18 @@ class Network {
             }, `slow disk: fsync${server.waiting.length > 0 ? `, then send ${server.waiting.length}` : ""}`));
     }
 
-    /** A recorded server has no buttons. */
+    /** A recorded server has no buttons, unless it runs now. */
     fillRecorded(card, server, view) {
-        const state = !server.isObserved ? "not recorded" : !server.running ? "down" : server.isMember ? ROLES[server.role] : "no member";
+        const state = !server.isObserved ? "not recorded" : !server.running ? "down" : live?.isPaused(server) ? "paused" : server.isMember ? ROLES[server.role] : "no member";
         fill(card,
             el("h2", {}, el("span", {class: "name", title: nameOf(server.id)}, nameOf(server.id)), el("small", {}, state)),
             server.isObserved && el("p", {class: "facts"},
                 el("span", {class: `chip ${termClass(server.term)}`}, `term ${server.term}`),
                 " ",
-                server.running && this.relation(server)),
-            server.running && this.details(server, view));
+                server.running && this.relation(server),
+                this.cutsOf(server, view)),
+            server.running && this.details(server, view),
+            live?.buttonsOf(server));
     }
 
     /** For a candidate, the votes that have not arrived yet. For a leader, nextIndex and matchIndex of each follower. */

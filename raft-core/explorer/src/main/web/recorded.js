@@ -33,6 +33,11 @@ class RecordedNames {
         return this.numbers.get(key);
     }
 
+    /** The number of the server with this name, if there is one. */
+    numberOf(name) {
+        return [...this.given].find(([, given]) => given === name)?.[0];
+    }
+
     /** The ids of servers that the page had to number itself, as their logs print them. */
     get list() {
         return this.given.size > 0 ? [] : [...this.numbers].map(([id, number]) => `${nameOf(number)} is ${RecordedNames.hex(id)}`);
@@ -98,7 +103,7 @@ function recordedEntry({index, term, type, payload, forced}, server) {
         term: Number(term),
         type: ["NO_OP", "CONFIGURATION"].includes(type) ? type : "COMMAND",
         text: type === "CONFIGURATION" ? members ? membersText(members) : "" : shortText(payload),
-        ...type === "COMMAND" && {sign: isBytes ? "•" : shortText(signOf(payload), 6)},
+        ...type === "COMMAND" && {sign: isBytes ? "•" : shortText(signOf(payload), live ? 12 : 6)},
         forced: forced === true,
     };
 }

@@ -18,14 +18,14 @@ class Recording {
         return new Recording(new Reading(files));
     }
 
-    constructor({lines, heading, notes, isFlat, hasOneClock}) {
+    constructor({lines, heading, notes, isFlat, hasOneClock}, names = new RecordedNames(lines)) {
         this.heading = heading ?? {};
         this.notes = notes;
         this.isFlat = isFlat;
         this.hasOneClock = hasOneClock;
         const countsFromZero = heading && !isFlat && !("order" in heading); // a node counts from any moment
         this.origin = countsFromZero ? 0 : lines.find(line => line.after)?.now;
-        this.names = new RecordedNames(lines);
+        this.names = names;
         serverNames = this.names.given;
         if (!isFlat && lines.some(line => "broken" in line) && !lines.some(line => "suspect" in line || "ran" in line)) {
             Audit.markFirstWrong(lines, id => nameOf(this.names.of(id)));
@@ -107,6 +107,7 @@ class Recording {
     beginAnew() {
         this.servers = new Map();
         this.messages = [];
+        this.cuts = [];
         this.committed = new Map();
         this.isBeginning = true;
         this.opening = "";
@@ -123,7 +124,7 @@ class Recording {
             committed: Math.max(0, ...servers.map(server => server.commitIndex ?? 0)),
             servers,
             messages: this.messages.filter(message => message.from !== message.to && !message.isWaiting),
-            cuts: [],
+            cuts: this.cuts,
             steps: [],
             ...more,
         };
@@ -156,6 +157,9 @@ class Recording {
             this.showBeginning();
         }
         this.messages = this.messages.filter(message => !message.isFleeting);
+        if (line.cuts) {
+            this.cuts = line.cuts.map(link => link.map(name => this.names.numberOf(name))).filter(([from, to]) => from && to);
+        }
         if (line.servers) {
             this.castServers(line.servers);
         } else if (isStart(line)) {
@@ -204,6 +208,7 @@ class Recording {
         const id = this.names.of(line.server);
         const server = this.stateOf(id, line);
         if (this.isStillRunning(server)) {
+            this.catchUp(server);
             return;
         }
         this.servers.set(id, server);
@@ -219,6 +224,15 @@ class Recording {
         const known = this.servers.get(id);
         return leader !== 0 && known !== undefined && known.running
             && known.role === role && known.term === term && known.leader === leader;
+    }
+
+    /** Steps were left out if a running server's state is not the one that they lead to. */
+    catchUp(server) {
+        const known = this.servers.get(server.id);
+        if (known.commitIndex !== server.commitIndex || known.log.at(-1)?.index !== server.log.at(-1)?.index) {
+            this.servers.set(server.id, server);
+            this.moment(`${nameOf(server.id)} has committed up to entry ${server.commitIndex} meanwhile`);
+        }
     }
 
     /** The state that a server has when it starts. */
@@ -412,12 +426,16 @@ class Recording {
 
     /** Returns the message that arrives or is lost in a line, and takes it off its way. */
     take(at) {
-        const message = this.messages.find(sent => sent.end === at);
+        const message = this.messages.find(sent => this.arrives(sent, at));
         this.messages = this.messages.filter(sent => sent !== message);
         if (message?.lastOnDisk) {
             this.force(message.from, message.lastOnDisk);
         }
         return message;
+    }
+
+    arrives(message, at) {
+        return message.end === at;
     }
 
     /** A message that a server sends only when its writes are durable has arrived, so they are. */

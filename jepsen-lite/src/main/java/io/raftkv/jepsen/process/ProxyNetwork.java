@@ -3,6 +3,8 @@ package io.raftkv.jepsen.process;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
+import io.raftkv.server.faults.Proxy;
+import io.raftkv.server.faults.Wire;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -48,7 +50,7 @@ final class ProxyNetwork implements ProcessNetwork {
             for (ServerLocation to : servers) {
                 if (!from.equals(to)) {
                     var there = new Link(from.id(), to.id());
-                    proxy.open(
+                    open(
                             new InetSocketAddress(address(hostFor(from, to)), to.peerPort()),
                             new InetSocketAddress(address(ServerLocation.LOOPBACK), to.peerPort()),
                             wire(there),
@@ -72,6 +74,14 @@ final class ProxyNetwork implements ProcessNetwork {
                     "--world process needs loopback addresses such as " + host
                             + ", which this system does not have: use --world sim, or run it on Linux, in WSL or in a container",
                     e);
+        }
+    }
+
+    private InetSocketAddress open(InetSocketAddress listen, InetSocketAddress target, Wire there, Wire back) {
+        try {
+            return proxy.open(listen, target, there, back);
+        } catch (IllegalStateException e) {
+            throw new HarnessException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -127,7 +137,7 @@ final class ProxyNetwork implements ProcessNetwork {
     public InetSocketAddress clientAddress(int client, ServerLocation server) {
         return ofClients.computeIfAbsent(
                 new Link(-1 - client, server.id()),
-                link -> proxy.open(
+                link -> open(
                         new InetSocketAddress(address(ServerLocation.LOOPBACK), 0),
                         testerAddress(server),
                         wire(link),

@@ -8,6 +8,7 @@ import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.raft.sim.PartitionKind;
 import io.raftkv.raft.sim.Target;
+import io.raftkv.server.faults.Wire;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * Reads durations in the format of etcd's flags: numbers with units, such as {@code 500ms}, {@code 1.5s} or
  * {@code 1h30m}; or {@code 0}.
  */
-final class FlagDuration {
+public final class FlagDuration {
 
     private static final Pattern PART = Pattern.compile("(\\d*)(?:\\.(\\d*))?(ns|us|µs|ms|s|m|h)");
     private static final Pattern WHOLE = Pattern.compile("(?:(?:\\d+(?:\\.\\d*)?|\\.\\d+)(?:ns|us|µs|ms|s|m|h))+");
@@ -29,7 +29,7 @@ final class FlagDuration {
      *
      * @throws IllegalArgumentException if the text is not a duration, or one of more than 292 years
      */
-    static Duration parse(String text) {
+    public static Duration parse(String text) {
         if (text.equals("0")) {
             return Duration.ZERO;
         }

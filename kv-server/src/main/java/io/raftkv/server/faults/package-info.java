@@ -1,6 +1,7 @@
 /**
- * Fault injection in a running server: its clock can be adjusted. Available only if the server was started with {@code
- * --enable-fault-injection}.
+ * Faults for real servers, which the local cluster and jepsen-lite inject. A server's clock can be adjusted if it was started
+ * with {@code --enable-fault-injection}. Its links can be cut and delayed by a {@link io.raftkv.server.faults.Proxy} in
+ * another process.
  */
 @NullMarked
 package io.raftkv.server.faults;

@@ -1,6 +1,7 @@
 package io.raftkv.server.localcluster;
 
 import io.raftkv.client.ctl.BadUsage;
+import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
@@ -8,8 +9,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -24,8 +26,8 @@ import picocli.CommandLine.ScopeType;
         description =
                 "Starts a cluster of servers on this machine and shows its events. Ctrl-C stops the servers and keeps"
                         + " their data. Use the subcommands from another terminal; N is a server's name or number, such as"
-                        + " n2 or 2.",
-        synopsisSubcommandLabel = "[status | stop | kill N | pause N | resume N | restart N | rebuild N]",
+                        + " n2 or 2, or the word leader or follower.",
+        synopsisSubcommandLabel = "[COMMAND]",
         sortOptions = false,
         usageHelpAutoWidth = true)
 public final class ClusterCommand implements Callable<Integer> {
@@ -58,6 +60,23 @@ public final class ClusterCommand implements Callable<Integer> {
     private boolean detach;
 
     @Option(
+            names = "--slow-motion",
+            description = "Stretch the timers and delay all messages, so that a person can follow an election.")
+    private boolean slowMotion;
+
+    @Option(
+            names = "--plain",
+            description =
+                    "Run the servers as in production, for measurements: no live page, and no faults of links or clocks.")
+    private boolean plain;
+
+    @Option(
+            names = "--page",
+            paramLabel = "FILE",
+            description = "Serve this build of the explorer as the live page, to show the source of another core.")
+    private @Nullable Path page;
+
+    @Option(
             names = "--trace",
             description =
                     "Record each step of Raft in DIR/traces. Open these files with raft-core/bin/explorer to see what"
@@ -81,6 +100,7 @@ public final class ClusterCommand implements Callable<Integer> {
         LogOutput.useServerConfiguration();
         var commandLine = new CommandLine(new ClusterCommand())
                 .setOverwrittenOptionsAllowed(true)
+                .setExpandAtFiles(false)
                 .setParameterExceptionHandler((bad, given) -> refuse(BadUsage.explain(bad, "--help")))
                 .setExecutionExceptionHandler((failure, command, result) -> {
                     if (failure instanceof StartRefusedException) {
@@ -97,13 +117,17 @@ public final class ClusterCommand implements Callable<Integer> {
         } catch (IllegalArgumentException notUtf8) {
             return refuse(notUtf8.getMessage());
         }
+        Objects.requireNonNull(commandLine.getSubcommands().get("clock"))
+                .setUnmatchedOptionsArePositionalParams(true); // -2s
         return commandLine.execute(arguments);
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        var file = new ClusterFile(dataDir);
-        var members = members(file);
+        if ((plain || inProcess) && (slowMotion || page != null)) {
+            throw new StartRefusedException("--slow-motion and --page work neither with --plain nor with --in-process");
+        }
+        var members = members(new ClusterFile(dataDir));
         var foreground = new Foreground(members, out);
         if (inProcess) {
             return foreground.runInProcess(dataDir);
@@ -111,7 +135,44 @@ public final class ClusterCommand implements Callable<Integer> {
         if (trace) {
             makeDirectoryForTraces();
         }
-        return detach ? foreground.startOnly(cluster()) : foreground.run(cluster());
+        var cluster = cluster();
+        String html = plain ? "" : page();
+        cluster.prepare(members);
+        if (plain) {
+            return detach ? foreground.startOnly(cluster) : foreground.run(cluster, null);
+        }
+        try {
+            if (detach) {
+                return foreground.startInBackground(cluster, commandWithoutDetach(cluster));
+            }
+            var pace = slowMotion ? Supervisor.Pace.SLOW_MOTION : Supervisor.Pace.NORMAL;
+            try (var supervisor = new Supervisor(cluster, members, pace, html, out)) {
+                return foreground.run(supervisor.cluster(), supervisor);
+            }
+        } catch (IOException e) {
+            throw new StartRefusedException("cannot start the cluster in " + dataDir + ": " + FileTrouble.reason(e), e);
+        }
+    }
+
+    private String page() {
+        try {
+            return page == null ? ExplorerPage.of("") : Files.readString(page);
+        } catch (IOException e) {
+            throw new StartRefusedException("--page " + page + " cannot be read: " + FileTrouble.reason(e), e);
+        }
+    }
+
+    /** The servers and their ports are in the cluster's file by now. */
+    private List<String> commandWithoutDetach(ProcessCluster cluster) {
+        var command = new ArrayList<>(
+                List.of(cluster.launcher().script().resolveSibling("cluster").toString(), "--data-dir=" + dataDir));
+        if (slowMotion) {
+            command.add("--slow-motion");
+        }
+        if (page != null) {
+            command.add("--page=" + page);
+        }
+        return command;
     }
 
     private void makeDirectoryForTraces() {
@@ -123,22 +184,79 @@ public final class ClusterCommand implements Callable<Integer> {
         }
     }
 
-    @Command(description = "Shows the process, role and progress of each server.")
+    @Command(description = "Shows the process, role and log of each server, and the faults in force.")
     int status() {
         var state = cluster().state();
-        var running = state.members().stream()
-                .filter(member -> state.process(member)
-                        .filter(process -> process.isAlive() && !process.isPaused())
-                        .isPresent())
-                .toList();
-        StatusTable.print(state, running.isEmpty() ? Map.of() : ask(running), out);
+        StatusTable.print(state, cluster().statuses(), out);
+        if (SupervisorFile.read(dataDir).isPresent() && state.members().stream().anyMatch(state::isAlive)) {
+            supervisor().send(List.of("faults")).lines().forEach(out::println);
+        }
         return OK;
     }
 
-    private static Map<LocalMember, LocalStatus> ask(List<LocalMember> running) {
-        try (var view = ClusterView.forOneQuestion(running)) {
-            return view.ask();
-        }
+    @Command(description = "Opens the live page in a browser, and prints its address.")
+    int watch() {
+        String address = supervisor().page().toString();
+        out.println(address);
+        ExplorerPage.open(address);
+        return OK;
+    }
+
+    @Command(description = "Cuts a server off from the other servers. Clients still reach it.")
+    int isolate(@Parameters(paramLabel = "N") String server) {
+        return send(List.of("isolate", server));
+    }
+
+    @Command(
+            description =
+                    "Cuts the links between groups of servers, as in: partition n1 n2,n3. With one group, all other servers are the second.")
+    int partition(
+            @Option(names = "--one-way", description = "Lose only the messages that the first group sends.")
+                    boolean isOneWay,
+            @Parameters(paramLabel = "N,N,...", arity = "1..*") List<String> groups) {
+        var words = new ArrayList<>(groups);
+        words.addFirst(isOneWay ? "partition-one-way" : "partition");
+        return send(words);
+    }
+
+    @Command(description = "Delays each message from and to a server, as in: slow n2 200ms.")
+    int slow(@Parameters(paramLabel = "N") String server, @Parameters(paramLabel = "DELAY") String delay) {
+        return send(List.of("slow", server, delay));
+    }
+
+    @Command(description = "Sets the clock of a server's timers and leases, as in: clock n3 +30s.")
+    int clock(@Parameters(paramLabel = "N") String server, @Parameters(paramLabel = "JUMP") String jump) {
+        return send(List.of("clock", server, jump));
+    }
+
+    @Command(description = "Ends all cuts and delays, and lets all clocks run normally.")
+    int heal() {
+        return send(List.of("heal"));
+    }
+
+    private int send(List<String> words) {
+        out.println(supervisor().send(words));
+        return OK;
+    }
+
+    private SupervisorFile supervisor() {
+        var state = cluster().state();
+        return SupervisorFile.ofRunning(dataDir)
+                .orElseThrow(
+                        () -> new StartRefusedException(
+                                state.members().stream().noneMatch(state::isAlive)
+                                        ? "the cluster in " + dataDir + " is not running; start it first"
+                                        : SupervisorFile.read(dataDir).isPresent()
+                                                ? "the process that carried the links between the servers has ended; stop the cluster, and start it again"
+                                                : "this cluster has no page and no faults of links; stop it, and start it without --plain and --in-process"));
+    }
+
+    /** A supervisor must know what happens to a server, and gives it its environment. */
+    private int control(String verb, String server) {
+        out.println(SupervisorFile.ofRunning(dataDir)
+                .map(supervisor -> supervisor.send(List.of(verb, server)))
+                .orElseGet(() -> cluster().control(verb, server)));
+        return OK;
     }
 
     @Command(description = "Stops all servers and keeps their data.")
@@ -150,32 +268,27 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Command(description = "Kills a server with SIGKILL, without a clean stop.")
     int kill(@Parameters(paramLabel = "N") String server) {
-        cluster().kill(server);
-        return OK;
+        return control("kill", server);
     }
 
     @Command(description = "Freezes a server with SIGSTOP.")
     int pause(@Parameters(paramLabel = "N") String server) {
-        cluster().pause(server);
-        return OK;
+        return control("pause", server);
     }
 
     @Command(description = "Resumes a frozen server.")
     int resume(@Parameters(paramLabel = "N") String server) {
-        cluster().resume(server);
-        return OK;
+        return control("resume", server);
     }
 
     @Command(description = "Stops a server if it is running, and starts it again.")
     int restart(@Parameters(paramLabel = "N") String server) {
-        cluster().restart(server);
-        return OK;
+        return control("restart", server);
     }
 
     @Command(description = "Replaces a server's member with a new one, which receives its data from the others.")
     int rebuild(@Parameters(paramLabel = "N") String server) {
-        cluster().rebuild(server);
-        return OK;
+        return control("rebuild", server);
     }
 
     private ProcessCluster cluster() {

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the events of a running cluster: important lines of the servers' logs, servers that die, and servers restarted
@@ -16,15 +18,21 @@ final class ClusterEvents {
 
     private static final int STEP_MILLIS = 200;
 
+    /** Log lines about things that a supervisor has caused, or tells in its own words. */
+    private static final Pattern TOLD_BETTER = Pattern.compile(
+            "^\\S+ \\w+ +(Leadership|KvServer .*FAULT INJECTION|ClockPage|PeerLink - (lost connection|cannot reach))");
+
     private final ProcessCluster cluster;
     private final PrintStream out;
     private final Map<LocalMember, LogTail> logs = new LinkedHashMap<>();
     private final Map<LocalMember, LocalProcess> alive = new HashMap<>();
 
+    private final @Nullable Supervisor supervisor;
     private boolean logsShown;
 
     /** Must be created before the servers start, to see all their log lines. */
-    ClusterEvents(ProcessCluster cluster, List<LocalMember> members, PrintStream out) {
+    ClusterEvents(ProcessCluster cluster, List<LocalMember> members, @Nullable Supervisor supervisor, PrintStream out) {
+        this.supervisor = supervisor;
         this.cluster = cluster;
         this.out = out;
         members.forEach(member -> logs.put(member, new LogTail(member.logFile(cluster.directory()))));
@@ -54,7 +62,8 @@ final class ClusterEvents {
             if (watched != null && !watched.isAlive()) {
                 alive.remove(member);
                 tellNewLines();
-                if (state.process(member).equals(Optional.of(watched))) {
+                if (state.process(member).equals(Optional.of(watched))
+                        && (supervisor == null || !supervisor.explainsEndOf(member))) {
                     out.println(member.name() + " died (pid " + watched.pid() + "); its last line: "
                             + Objects.requireNonNull(logs.get(member)).lastLine());
                 }
@@ -81,6 +90,8 @@ final class ClusterEvents {
     private void tellNewLines() {
         logs.forEach((member, log) -> log.newLines().stream()
                 .filter(line -> logsShown && LogTail.isImportant(line))
-                .forEach(line -> out.println(member.name() + "| " + line)));
+                .filter(line -> supervisor == null || !TOLD_BETTER.matcher(line).find())
+                .forEach(line ->
+                        out.println(member.name() + "| " + (supervisor == null ? line : supervisor.withNames(line)))));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.server.localcluster;
 
+import io.raftkv.server.config.StartRefusedException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,10 +24,7 @@ final class ClusterView implements AutoCloseable {
 
     private final List<LocalMember> members;
     private final Duration patience;
-    private final HttpClient client = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .build();
+    private final HttpClient client = newClient();
 
     ClusterView(List<LocalMember> members) {
         this(members, PATIENCE);
@@ -35,6 +33,33 @@ final class ClusterView implements AutoCloseable {
     private ClusterView(List<LocalMember> members, Duration patience) {
         this.members = members;
         this.patience = patience;
+    }
+
+    static HttpClient newClient() {
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .build();
+    }
+
+    /**
+     * Sends a POST without a body to a server.
+     *
+     * @throws StartRefusedException if it does not succeed
+     */
+    static void post(LocalMember member, String pathAndQuery) {
+        var request = HttpRequest.newBuilder(URI.create(member.clientUrl() + pathAndQuery))
+                .timeout(LONG_PATIENCE)
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        try (var client = newClient()) {
+            boolean isDone = client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                    .handle((answer, failure) -> failure == null && answer.statusCode() == 200)
+                    .join();
+            if (!isDone) {
+                throw new StartRefusedException(member.name() + " does not answer; see whether it runs with 'status'");
+            }
+        }
     }
 
     /** A view that waits longer for answers. */

@@ -1,9 +1,14 @@
 package io.raftkv.server.localcluster;
 
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a cluster from a terminal. */
 final class Foreground {
@@ -11,6 +16,9 @@ final class Foreground {
     private static final int OK = 0;
     private static final int FAILED = 1;
     private static final int STEP_MILLIS = 100;
+
+    /** Begins the last line of a start. */
+    private static final String PAGE = "watch it at:  ";
 
     /** How long a detached cluster may take to become ready. */
     private static final Duration START_PATIENCE = Duration.ofSeconds(60);
@@ -32,10 +40,11 @@ final class Foreground {
     /**
      * Starts the servers and prints events until they are stopped, by Ctrl-C or from another terminal.
      *
+     * @param supervisor null for servers as in production
      * @return the exit code
      */
-    int run(ProcessCluster cluster) throws InterruptedException {
-        var watch = new ClusterEvents(cluster, members, out);
+    int run(ProcessCluster cluster, @Nullable Supervisor supervisor) throws InterruptedException {
+        var watch = new ClusterEvents(cluster, members, supervisor, out);
         cluster.start(members);
         watch.begin();
         stopAtExit(cluster::stop);
@@ -47,9 +56,12 @@ final class Foreground {
                     ended = true;
                     return FAILED;
                 }
-                announcements.update(view);
-                if (announcements.isComplete()) {
-                    watch.showLogs();
+                if (!announcements.isComplete()) {
+                    announcements.update(view);
+                    if (announcements.isComplete()) {
+                        watch.showLogs();
+                        announcePage(cluster, supervisor);
+                    }
                 }
                 watch.step();
             }
@@ -61,13 +73,62 @@ final class Foreground {
         return OK;
     }
 
+    private void announcePage(ProcessCluster cluster, @Nullable Supervisor supervisor) {
+        if (supervisor != null) {
+            supervisor.ready();
+            out.println("cut it with:  " + cluster.command("isolate leader"));
+            out.println(PAGE + supervisor.address());
+        }
+    }
+
     /**
-     * Starts the servers, and returns when they are ready.
+     * Starts a supervised cluster in the background, shows its output until it is ready, and returns.
+     *
+     * @param command starts it in the foreground
+     * @return the exit code
+     */
+    int startInBackground(ProcessCluster cluster, List<String> command) throws IOException, InterruptedException {
+        Path log = cluster.directory().resolve("cluster.log");
+        Files.deleteIfExists(log);
+        Files.createFile(
+                log,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))); // it has the token
+        var output = new LogTail(log);
+        Process supervisor = ServerLauncher.inBackground(command, log).start();
+        long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+        while (System.nanoTime() < deadline) {
+            boolean hasEnded = supervisor.waitFor(STEP_MILLIS, TimeUnit.MILLISECONDS);
+            for (String line : output.newLines()) {
+                out.println(line);
+                if (line.startsWith(PAGE)) {
+                    out.println("its events go to " + log);
+                    return keepsRunning(cluster);
+                }
+            }
+            if (hasEnded) {
+                return Math.max(FAILED, supervisor.exitValue());
+            }
+        }
+        return notReady(cluster);
+    }
+
+    private int keepsRunning(ProcessCluster cluster) {
+        out.println("the cluster keeps running; stop it with: " + cluster.command("stop"));
+        return OK;
+    }
+
+    private int notReady(ProcessCluster cluster) {
+        out.println("the cluster is not ready; see the logs, and run " + cluster.command("status"));
+        return FAILED;
+    }
+
+    /**
+     * Starts servers without a supervisor, and returns when they are ready.
      *
      * @return the exit code
      */
     int startOnly(ProcessCluster cluster) throws InterruptedException {
-        var watch = new ClusterEvents(cluster, members, out);
+        var watch = new ClusterEvents(cluster, members, null, out);
         cluster.start(members);
         watch.begin();
         var announcements = new Announcements(members, out, Announcements.Patience.ORDINARY);
@@ -75,15 +136,13 @@ final class Foreground {
         try (var view = new ClusterView(members)) {
             while (!announcements.isComplete()) {
                 if (watch.isDead() || System.nanoTime() > deadline) {
-                    out.println("the cluster is not ready; see the logs, and run " + cluster.command("status"));
-                    return FAILED;
+                    return notReady(cluster);
                 }
                 announcements.update(view);
                 watch.step();
             }
         }
-        out.println("the cluster keeps running; stop it with: " + cluster.command("stop"));
-        return OK;
+        return keepsRunning(cluster);
     }
 
     /** Starts the servers in this JVM, which runs until it receives a signal. */

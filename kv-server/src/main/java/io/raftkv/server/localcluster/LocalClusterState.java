@@ -49,6 +49,10 @@ record LocalClusterState(List<LocalMember> members, Map<String, LocalProcess> pr
         return process(member).map(LocalProcess::isAlive).orElse(false);
     }
 
+    boolean isPaused(LocalMember member) {
+        return process(member).map(LocalProcess::isPaused).orElse(false);
+    }
+
     LocalClusterState with(LocalMember member, LocalProcess process) {
         var changed = new TreeMap<>(processes);
         changed.put(member.name(), process);
@@ -66,6 +70,6 @@ record LocalClusterState(List<LocalMember> members, Map<String, LocalProcess> pr
                 .findFirst()
                 .orElseThrow(() -> new StartRefusedException("there is no server '" + name + "', only "
                         + String.join(
-                                ", ", members.stream().map(LocalMember::name).toList())));
+                                ", ", members.stream().map(LocalMember::name).toList()) + ", leader or follower"));
     }
 }

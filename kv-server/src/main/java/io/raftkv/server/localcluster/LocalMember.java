@@ -15,7 +15,7 @@ record LocalMember(String name, int clientPort, int peerPort) {
 
     static final String CLUSTER_TOKEN = "local-cluster";
 
-    private static final String HOST = "127.0.0.1";
+    static final String HOST = "127.0.0.1";
 
     /** In the format of {@code etcdctl --endpoints}. */
     String endpoint() {
@@ -36,6 +36,10 @@ record LocalMember(String name, int clientPort, int peerPort) {
 
     Path logFile(Path clusterDir) {
         return clusterDir.resolve(name + ".log");
+    }
+
+    Path traceFile(Path traces) {
+        return traces.resolve(name + ".trace");
     }
 
     /** The flags that start this server in a cluster of {@code all}. */

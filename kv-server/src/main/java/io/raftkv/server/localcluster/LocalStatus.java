@@ -12,8 +12,17 @@ import java.util.stream.Collectors;
  * @param term its Raft term
  * @param appliedIndex the highest log index that its store has applied
  * @param dbBytes the size of its store
+ * @param lastIndex the index of the last entry in its log
+ * @param commitIndex the highest index that it knows to be committed
  */
-record LocalStatus(boolean isLeader, boolean hasLeader, long term, long appliedIndex, long dbBytes) {
+record LocalStatus(
+        boolean isLeader,
+        boolean hasLeader,
+        long term,
+        long appliedIndex,
+        long dbBytes,
+        long lastIndex,
+        long commitIndex) {
 
     /** Reads the state from the page {@code /metrics}; empty if it is not that of a server. */
     static Optional<LocalStatus> parse(String metrics) {
@@ -29,6 +38,8 @@ record LocalStatus(boolean isLeader, boolean hasLeader, long term, long appliedI
                 values.getOrDefault("raft_has_leader", 0.0) > 0,
                 values.getOrDefault("raft_term", 0.0).longValue(),
                 values.getOrDefault("raft_applied_index", 0.0).longValue(),
-                values.getOrDefault("raftkv_db_bytes", 0.0).longValue()));
+                values.getOrDefault("raftkv_db_bytes", 0.0).longValue(),
+                values.getOrDefault("raft_last_log_index", 0.0).longValue(),
+                values.getOrDefault("raft_commit_index", 0.0).longValue()));
     }
 }

@@ -9,6 +9,9 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 
 /** Starts and stops the servers of a local cluster as processes, and records them in the cluster's file. */
 record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out) {
@@ -16,17 +19,36 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     static final String DEFAULT_DIRECTORY = "raft-kv.data";
 
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
+    private static final Set<String> ROLES = Set.of("leader", "follower");
 
     /**
-     * Starts all servers. Returns when their processes are running, before the servers are ready.
+     * Checks that the servers can start, and ends a supervisor that is left from their last run.
      *
      * @throws StartRefusedException if some of them are already running, or a port is in use
      */
-    void start(List<LocalMember> members) {
+    void prepare(List<LocalMember> members) {
         requireNoneRuns();
         LocalLayout.requireFreePorts(members, directory());
+        endSupervisor();
+        file.write(LocalClusterState.stopped(members));
+    }
+
+    private void endSupervisor() {
+        SupervisorFile.ofRunning(directory())
+                .map(SupervisorFile::process)
+                .filter(process -> process.pid() != ProcessHandle.current().pid())
+                .ifPresent(process -> {
+                    if (!process.awaitEnd(Duration.ofSeconds(3))) { // it ends by itself if the cluster was stopped
+                        process.kill();
+                        process.awaitEnd(STOP_PATIENCE);
+                    }
+                });
+        SupervisorFile.delete(directory());
+    }
+
+    /** Starts all servers, after {@link #prepare}. Returns when their processes are running, before the servers are ready. */
+    void start(List<LocalMember> members) {
         var state = LocalClusterState.stopped(members);
-        file.write(state);
         for (var member : members) {
             state = state.with(member, launcher.start(member, members, directory()));
             file.write(state);
@@ -50,46 +72,113 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
                 }
             });
         }
+        endSupervisor();
+    }
+
+    /** The same cluster, whose servers get these variables. */
+    ProcessCluster withEnvironment(Function<LocalMember, Map<String, String>> environment) {
+        return new ProcessCluster(file, new ServerLauncher(launcher.script(), environment), out);
+    }
+
+    /**
+     * Acts on the process of one server, and says what has happened.
+     *
+     * @param verb {@code kill}, {@code pause}, {@code resume}, {@code restart} or {@code rebuild}
+     */
+    String control(String verb, String server) {
+        String name = targetOf(verb, server).name();
+        return switch (verb) {
+            case "kill" -> kill(name);
+            case "pause" -> pause(name);
+            case "resume" -> resume(name);
+            case "restart" -> restart(name);
+            case "rebuild" -> rebuild(name);
+            default -> throw new IllegalArgumentException(verb);
+        };
+    }
+
+    /** Like {@link #member}. A paused server cannot tell its role, so for {@code resume} a role means the paused one. */
+    LocalMember targetOf(String verb, String name) {
+        var state = state();
+        var paused = state.members().stream()
+                .filter(member -> verb.equals("resume") && ROLES.contains(name) && state.isPaused(member))
+                .toList();
+        return paused.size() == 1 ? paused.getFirst() : member(name);
+    }
+
+    /**
+     * The server with a name, a number, or the role {@code leader} or {@code follower}.
+     *
+     * @throws StartRefusedException if there is none
+     */
+    LocalMember member(String name) {
+        if (!ROLES.contains(name)) {
+            return state().member(name);
+        }
+        var statuses = statuses();
+        var found = name.equals("leader")
+                ? ClusterView.leader(statuses)
+                : statuses.entrySet().stream()
+                        .filter(entry -> entry.getValue().hasLeader()
+                                && !entry.getValue().isLeader())
+                        .findFirst();
+        return found.orElseThrow(() -> new StartRefusedException(
+                        "there is no " + name + " now; wait for an election, or name a server, such as n1"))
+                .getKey();
+    }
+
+    /** The status of each server that runs and answers. */
+    Map<LocalMember, LocalStatus> statuses() {
+        var state = state();
+        var running = state.members().stream()
+                .filter(member -> state.isAlive(member) && !state.isPaused(member))
+                .toList();
+        if (running.isEmpty()) {
+            return Map.of();
+        }
+        try (var view = ClusterView.forOneQuestion(running)) {
+            return view.ask();
+        }
     }
 
     /** Kills a server without a clean stop. */
-    void kill(String name) {
+    private String kill(String name) {
         var member = memberAlone(name);
         var process = requireRunning(member);
         process.kill();
         process.awaitEnd(STOP_PATIENCE);
-        out.println(member.name() + " was killed; start it again with: " + command("restart " + member.name()));
+        return member.name() + " was killed; start it again with: " + command("restart " + member.name());
     }
 
     /** Freezes a server. Its connections stay open, but it neither responds nor sends. */
-    void pause(String name) {
+    private String pause(String name) {
         var member = memberAlone(name);
         requireRunning(member).signal(LocalProcess.Signal.STOP);
-        out.println(member.name() + " is paused; resume it with: " + command("resume " + member.name()));
+        return member.name() + " is paused; resume it with: " + command("resume " + member.name());
     }
 
     /** Resumes a frozen server. */
-    void resume(String name) {
+    private String resume(String name) {
         var member = memberAlone(name);
         requireRunning(member).signal(LocalProcess.Signal.CONT);
-        out.println(member.name() + " resumed");
+        return member.name() + " resumed";
     }
 
     /** Stops a server if it is running, and starts it again with its data. */
-    void restart(String name) {
+    private String restart(String name) {
         var member = memberAlone(name);
         var process = startAgain(name);
-        out.println(member.name() + " starts again: pid " + process.pid() + ", log " + member.logFile(directory()));
+        return member.name() + " starts again: pid " + process.pid() + ", log " + member.logFile(directory());
     }
 
     /** Replaces a server's member with a new one, which receives its data from the others. */
-    void rebuild(String name) {
+    private String rebuild(String name) {
         var member = memberAlone(name);
         long id = idOf(member);
         var process = startAgain(name, "--rebuild-from-peers=" + Long.toHexString(id));
-        out.println(member.name() + " is being rebuilt from the other servers: pid " + process.pid() + ", log "
+        return member.name() + " is being rebuilt from the other servers: pid " + process.pid() + ", log "
                 + member.logFile(directory()) + "; its old data is kept in "
-                + member.dataDir(directory()).resolve("damaged-*"));
+                + member.dataDir(directory()).resolve("damaged-*");
     }
 
     /** Asks the other servers for the member's id, because the server's own data may be damaged. */

@@ -8,13 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Starts servers as processes that keep running after this one has ended.
  *
  * @param script the path of {@code kv-server}
+ * @param environment the variables that a server gets in addition to those of this process
  */
-record ServerLauncher(Path script) {
+record ServerLauncher(Path script, Function<LocalMember, Map<String, String>> environment) {
 
     /** The system property with the directory of {@code kv-server}. The script {@code cluster} sets it. */
     static final String BIN_PROPERTY = "raftkv.bin";
@@ -30,7 +33,7 @@ record ServerLauncher(Path script) {
             throw new StartRefusedException(
                     "the system property " + BIN_PROPERTY + " is not set; use kv-server/bin/cluster");
         }
-        return new ServerLauncher(Path.of(bin, "kv-server"));
+        return new ServerLauncher(Path.of(bin, "kv-server"), member -> Map.of());
     }
 
     /**
@@ -42,25 +45,30 @@ record ServerLauncher(Path script) {
      */
     LocalProcess start(LocalMember member, List<LocalMember> all, Path clusterDir, String... moreFlags) {
         var command = new ArrayList<String>();
-        command.addAll(List.of("sh", "-c", "trap '' HUP && exec \"$0\" \"$@\"")); // not every system has nohup
         command.add(script.toString());
         command.addAll(member.serverFlags(clusterDir, all));
         command.addAll(List.of(moreFlags));
         Path traces = traces(clusterDir);
         if (Files.isDirectory(traces)) {
-            command.add("--trace-file=" + traces.resolve(member.name() + ".trace"));
+            command.add("--trace-file=" + member.traceFile(traces));
         }
         try {
             Files.createDirectories(clusterDir);
-            var builder = new ProcessBuilder(command)
-                    .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                            member.logFile(clusterDir).toFile()));
+            var builder = inBackground(command, member.logFile(clusterDir));
+            builder.environment().putAll(environment.apply(member));
             return LocalProcess.of(builder.start().toHandle());
         } catch (IOException e) {
             throw new StartRefusedException(
                     "cannot start " + member.name() + " with " + script + ": " + FileTrouble.reason(e), e);
         }
+    }
+
+    /** A process that outlives the terminal, and appends its output to a file. */
+    static ProcessBuilder inBackground(List<String> command, Path log) {
+        var builder = new ProcessBuilder("sh", "-c", "trap '' HUP && exec \"$0\" \"$@\""); // not every system has nohup
+        builder.command().addAll(command);
+        return builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     }
 }

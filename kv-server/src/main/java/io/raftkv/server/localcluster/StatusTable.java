@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /** Prints the status of a local cluster's servers. */
 final class StatusTable {
 
-    private static final String ROW = "%-5s %-8s %-8s %-17s %-9s %6s %10s %10s%n";
+    private static final String ROW = "%-5s %-8s %-8s %-17s %-9s %6s %10s %10s %10s %10s%n";
 
     private StatusTable() {}
 
     static void print(LocalClusterState state, Map<LocalMember, LocalStatus> statuses, PrintStream out) {
-        out.printf(ROW, "NAME", "PROCESS", "PID", "ENDPOINT", "ROLE", "TERM", "APPLIED", "DB SIZE");
+        out.printf(ROW, "NAME", "PROCESS", "PID", "ENDPOINT", "ROLE", "TERM", "APPLIED", "DB SIZE", "LAST", "COMMIT");
         for (var member : state.members()) {
             var status = statuses.get(member);
             out.printf(
@@ -26,7 +26,9 @@ final class StatusTable {
                     role(status),
                     status == null ? "-" : Long.toString(status.term()),
                     status == null ? "-" : Long.toString(status.appliedIndex()),
-                    status == null ? "-" : Long.toString(status.dbBytes()));
+                    status == null ? "-" : Long.toString(status.dbBytes()),
+                    status == null ? "-" : Long.toString(status.lastIndex()),
+                    status == null ? "-" : Long.toString(status.commitIndex()));
         }
     }
 

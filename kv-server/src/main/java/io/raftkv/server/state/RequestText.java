@@ -91,7 +91,7 @@ public final class RequestText implements CommandText {
     }
 
     /** A key or a value, in quotation marks if it is not a single word. Bytes that are not UTF-8 are escaped one by one. */
-    private static String word(ByteString bytes) {
+    public static String word(ByteString bytes) {
         ByteString begin = bytes.substring(0, Math.min(bytes.size(), 4 * LONGEST_WORD));
         boolean isText = begin.isValidUtf8() || (bytes.size() > begin.size() && bytes.isValidUtf8());
         String text = begin.toString(isText ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);

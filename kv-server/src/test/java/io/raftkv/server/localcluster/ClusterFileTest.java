@@ -54,13 +54,14 @@ class ClusterFileTest {
         var members = LocalLayout.likeEtcd(3);
         var file = new ClusterFile(directory);
         file.write(LocalClusterState.inThisProcess(members));
-        var cluster = new ProcessCluster(file, new ServerLauncher(directory.resolve("none")), System.out);
+        var cluster =
+                new ProcessCluster(file, new ServerLauncher(directory.resolve("none"), member -> Map.of()), System.out);
 
         assertThat(members).allMatch(cluster.state()::isAlive);
-        assertThatThrownBy(() -> cluster.kill("n2"))
+        assertThatThrownBy(() -> cluster.control("kill", "n2"))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("n2 runs in one process with the other servers (--in-process)");
-        assertThatThrownBy(() -> cluster.restart("n2")).hasMessageContaining("--in-process");
+        assertThatThrownBy(() -> cluster.control("restart", "n2")).hasMessageContaining("--in-process");
     }
 
     @Test
@@ -68,6 +69,7 @@ class ClusterFileTest {
         var state = LocalClusterState.stopped(LocalLayout.likeEtcd(3));
 
         assertThat(state.member("2")).isEqualTo(state.member("n2"));
-        assertThatThrownBy(() -> state.member("4")).hasMessage("there is no server '4', only n1, n2, n3");
+        assertThatThrownBy(() -> state.member("4"))
+                .hasMessage("there is no server '4', only n1, n2, n3, leader or follower");
     }
 }

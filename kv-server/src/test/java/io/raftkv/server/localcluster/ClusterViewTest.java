@@ -23,6 +23,8 @@ class ClusterViewTest {
                 raft_is_leader 1.0
                 raft_has_leader 1.0
                 raft_applied_index 2.1E7
+                raft_last_log_index 2.1000002E7
+                raft_commit_index 2.1000001E7
                 raft_peer_state{peer="1"} 2.0
                 raftkv_db_bytes 6144.0
                 """.getBytes(StandardCharsets.UTF_8);
@@ -43,7 +45,7 @@ class ClusterViewTest {
         try (var view = ClusterView.forOneQuestion(List.of(member))) {
             assertThat(view.ask())
                     .containsOnlyKeys(member)
-                    .containsValue(new LocalStatus(true, true, 3, 21_000_000, 6144));
+                    .containsValue(new LocalStatus(true, true, 3, 21_000_000, 6144, 21_000_002, 21_000_001));
         } finally {
             server.stop(0);
         }

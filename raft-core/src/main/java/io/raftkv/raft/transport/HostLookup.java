@@ -58,12 +58,20 @@ interface HostLookup {
         }
     }
 
+    /**
+     * With {@code -Draftkv.loopback-proxy.2380=41000}, connections to port 2380 on loopback go to port 41000. A local
+     * cluster sets this to put a proxy on each link, because macOS has only one loopback address.
+     */
+    private static int proxyPort(int port) {
+        return Integer.getInteger("raftkv.loopback-proxy." + port, port);
+    }
+
     private static InetSocketAddress nameless(InetAddress address, int port) {
         try {
             var nameless = address instanceof Inet6Address six && six.getScopeId() != 0
                     ? Inet6Address.getByAddress(null, six.getAddress(), six.getScopeId())
                     : InetAddress.getByAddress(address.getAddress());
-            return new InetSocketAddress(nameless, port);
+            return new InetSocketAddress(nameless, nameless.isLoopbackAddress() ? proxyPort(port) : port);
         } catch (UnknownHostException e) {
             throw new IllegalStateException("an address that exists cannot have a wrong length", e);
         }

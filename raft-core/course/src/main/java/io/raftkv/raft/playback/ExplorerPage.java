@@ -47,6 +47,10 @@ public final class ExplorerPage {
             "solution",
             "lesson",
             "timeline",
+            "live-recording",
+            "experiments",
+            "live-panel",
+            "live",
             "main");
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([a-z.]+)}}");
@@ -99,6 +103,26 @@ public final class ExplorerPage {
         }
     }
 
+    /** Opens an address in a browser, but only for a user at a terminal. The scripts select the JDK's own console. */
+    @SuppressWarnings("SystemConsoleNull")
+    public static void open(String address) {
+        String system = System.getProperty("os.name", "");
+        var openers = system.startsWith("Mac")
+                ? List.of("open")
+                : system.startsWith("Windows") ? List.of("explorer.exe") : List.of("wslview", "xdg-open");
+        for (String opener : System.console() == null ? List.<String>of() : openers) {
+            try {
+                new ProcessBuilder(opener, address)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectErrorStream(true)
+                        .start();
+                return;
+            } catch (IOException notInstalled) {
+                // The caller has printed the address, too.
+            }
+        }
+    }
+
     /**
      * The page with the core.
      *
@@ -118,7 +142,7 @@ public final class ExplorerPage {
         var compressed = new TreeMap<String, String>();
         recordings.forEach((name, text) -> compressed.put(name, compressed(text)));
         Map<String, String> parts = Map.of(
-                "style.css", resource("style.css"),
+                "style.css", resource("style.css") + resource("live.css"),
                 "core.js", core,
                 "code", json(code),
                 "mistakes", json(mistakes),

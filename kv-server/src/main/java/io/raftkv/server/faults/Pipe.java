@@ -1,4 +1,4 @@
-package io.raftkv.jepsen.process;
+package io.raftkv.server.faults;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,4 +1,4 @@
-package io.raftkv.jepsen.process;
+package io.raftkv.server.faults;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -15,7 +15,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
 /** Forwards connections, each through two {@link Wire}s, one for each direction. */
-final class Proxy implements AutoCloseable {
+public final class Proxy implements AutoCloseable {
 
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
@@ -29,9 +29,9 @@ final class Proxy implements AutoCloseable {
      * @param there direction to the target
      * @param back direction from the target
      * @return the address on which it listens
-     * @throws HarnessException if that fails
+     * @throws IllegalStateException if that fails
      */
-    InetSocketAddress open(InetSocketAddress listen, InetSocketAddress target, Wire there, Wire back) {
+    public InetSocketAddress open(InetSocketAddress listen, InetSocketAddress target, Wire there, Wire back) {
         var bound = new ServerBootstrap()
                 .group(loops)
                 .channel(NioServerSocketChannel.class)
@@ -47,7 +47,7 @@ final class Proxy implements AutoCloseable {
                 .bind(listen)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new HarnessException(
+            throw new IllegalStateException(
                     "cannot listen on " + listen + " for the proxy: " + bound.cause(), bound.cause());
         }
         return (InetSocketAddress) bound.channel().localAddress();

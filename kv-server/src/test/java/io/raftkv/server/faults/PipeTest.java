@@ -1,4 +1,4 @@
-package io.raftkv.jepsen.process;
+package io.raftkv.server.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

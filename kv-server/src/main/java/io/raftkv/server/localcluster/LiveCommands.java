@@ -1,0 +1,229 @@
+package io.raftkv.server.localcluster;
+
+import io.raftkv.client.Get;
+import io.raftkv.server.config.FlagDuration;
+import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.faults.ClockPage;
+import io.raftkv.server.localcluster.live.LiveTrace;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the page and other terminals can ask of the {@link Supervisor}. Any thread may call any method. */
+final class LiveCommands {
+
+    private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
+    private static final Duration LONGEST_JUMP = Duration.ofDays(365);
+
+    private final ProcessCluster cluster;
+    private final LocalNetwork network;
+    private final LocalClients clients;
+    private final LiveTrace trace;
+    private final PrintStream terminal;
+    private final Set<String> paused = ConcurrentHashMap.newKeySet();
+    private final Set<String> killed = new HashSet<>();
+    private final Map<String, Duration> jumps = new ConcurrentSkipListMap<>();
+
+    LiveCommands(
+            ProcessCluster cluster, LocalNetwork network, LocalClients clients, LiveTrace trace, PrintStream terminal) {
+        this.cluster = cluster;
+        this.network = network;
+        this.clients = clients;
+        this.trace = trace;
+        this.terminal = terminal;
+    }
+
+    /**
+     * Executes a command, and says what has happened.
+     *
+     * @param words a subcommand of {@code cluster} with its arguments; or {@code put N KEY VALUE}, {@code get N KEY},
+     *     {@code get-serializable N KEY}, {@code fill N} or {@code faults}
+     * @throws StartRefusedException if the command is wrong or impossible now
+     */
+    String execute(List<String> words) {
+        return switch (words.getFirst()) {
+            case "put" -> clients.put(server(words), word(words, 2), word(words, 3));
+            case "get" -> clients.get(server(words), word(words, 2), Get.Consistency.LINEARIZABLE);
+            case "get-serializable" -> clients.get(server(words), word(words, 2), Get.Consistency.SERIALIZABLE);
+            case "fill" -> {
+                int count = Supervisor.SNAPSHOT_COUNT + 2 * Supervisor.CATCHUP_ENTRIES;
+                clients.fill(server(words), count);
+                yield count + " puts are acknowledged";
+            }
+            case "faults" -> String.join("\n", faults());
+            default -> inject(words);
+        };
+    }
+
+    /** One fault at a time, because each changes the cluster's file or the network. */
+    private synchronized String inject(List<String> words) {
+        try {
+            return switch (words.getFirst()) {
+                case "isolate" -> partition(List.of(word(words, 1)), true);
+                case "partition" -> partition(words.subList(1, words.size()), true);
+                case "partition-one-way" -> partition(words.subList(1, words.size()), false);
+                case "slow" -> slow(server(words), word(words, 2));
+                case "clock" -> jump(server(words), word(words, 2));
+                case "heal" -> heal();
+                case "kill", "pause", "resume", "restart", "rebuild" -> control(words.getFirst(), word(words, 1));
+                default -> throw new StartRefusedException("this cluster does not know the command; see --help");
+            };
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private LocalMember server(List<String> words) {
+        return cluster.member(word(words, 1));
+    }
+
+    private static String word(List<String> words, int at) {
+        if (at >= words.size()) {
+            throw new StartRefusedException("the command needs more arguments; see --help");
+        }
+        return words.get(at);
+    }
+
+    private String partition(List<String> groupsInWords, boolean isBothWays) throws IOException {
+        var groups = groups(groupsInWords);
+        var first = groups.getFirst();
+        var others = groups.stream().skip(1).flatMap(List::stream).toList();
+        if (!isBothWays) {
+            network.cut(first, others);
+            return announce("messages from " + names(first) + " to " + names(others) + " are lost");
+        }
+        for (var senders : groups) {
+            groups.stream().filter(group -> !group.equals(senders)).forEach(group -> network.cut(senders, group));
+        }
+        return announce(names(first) + (first.size() == 1 ? " is" : " are") + " cut off from " + names(others)
+                + (groups.size() > 2 ? ", and these groups from each other" : ""));
+    }
+
+    /** At least two groups: if there is only one, all other servers are the second. */
+    private List<List<LocalMember>> groups(List<String> groupsInWords) {
+        var rest = new ArrayList<>(cluster.state().members());
+        var groups = new ArrayList<List<LocalMember>>();
+        for (String names : groupsInWords) {
+            var group = Stream.of(names.split(",", -1))
+                    .map(name -> cluster.member(name.strip()))
+                    .toList();
+            for (var server : group) {
+                if (!rest.remove(server)) {
+                    throw new StartRefusedException(server.name() + " is named twice; put each server into one group");
+                }
+            }
+            groups.add(group);
+        }
+        if (groups.size() == 1 && !rest.isEmpty()) {
+            groups.add(rest);
+        }
+        if (groups.size() < 2) {
+            throw new StartRefusedException("a partition needs servers on both sides, as in: partition n1 n2,n3");
+        }
+        return groups;
+    }
+
+    private static String names(List<LocalMember> servers) {
+        return servers.stream().map(LocalMember::name).collect(Collectors.joining(", "));
+    }
+
+    private String slow(LocalMember server, String text) throws IOException {
+        Duration delay = duration(text, LONGEST_DELAY, "a delay of up to 1m, such as 200ms");
+        network.slow(server, delay);
+        return announce("messages from and to " + server.name() + " take " + delay.toMillis() + " ms longer");
+    }
+
+    private String jump(LocalMember server, String text) throws IOException {
+        Duration size = duration(text.replaceFirst("^[+-]", ""), LONGEST_JUMP, "up to a year, such as +30s or -2s");
+        Duration by = text.startsWith("-") ? size.negated() : size;
+        if (paused.contains(server.name())) {
+            throw new StartRefusedException(server.name() + " is paused; resume it first");
+        }
+        ClusterView.post(server, ClockPage.PATH + "?jump=" + by.toNanos());
+        jumps.merge(server.name(), by, Duration::plus);
+        String amount = size.toMillis() + " ms";
+        return announce("the clock of " + server.name()
+                + (by.isNegative()
+                        ? " stands still for " + amount + ", because it never goes back"
+                        : " jumps ahead by " + amount));
+    }
+
+    private static Duration duration(String text, Duration longest, String expected) {
+        try {
+            Duration duration = FlagDuration.parse(text);
+            if (duration.isNegative() || duration.compareTo(longest) > 0) {
+                throw new IllegalArgumentException("out of range");
+            }
+            return duration;
+        } catch (IllegalArgumentException e) {
+            throw new StartRefusedException("'" + text + "': expected " + expected, e);
+        }
+    }
+
+    private String heal() throws IOException {
+        network.heal();
+        for (String name : jumps.keySet()) {
+            if (!paused.contains(name) && cluster.state().isAlive(cluster.member(name))) {
+                ClusterView.post(cluster.member(name), ClockPage.PATH + "?heal");
+                jumps.remove(name);
+            }
+        }
+        return announce("the network is healed");
+    }
+
+    private String control(String verb, String name) throws IOException {
+        String server = cluster.targetOf(verb, name).name();
+        String result = cluster.control(verb, server);
+        if (verb.equals("pause")) {
+            paused.add(server);
+            announce(server + " is paused");
+            return result;
+        }
+        paused.remove(server);
+        if (verb.equals("resume")) {
+            announce(server + " is resumed");
+        } else {
+            jumps.remove(server);
+            killed.remove(server);
+            if (verb.equals("kill")) {
+                killed.add(server);
+                trace.stopped(server, "is killed");
+                terminal.println(server + " is killed");
+            }
+        }
+        return result;
+    }
+
+    private String announce(String sentence) throws IOException {
+        trace.fault(sentence, network.cuts());
+        terminal.println(sentence);
+        return sentence;
+    }
+
+    /** Whether the last command for this server has killed it. Waits for a command in progress. */
+    synchronized boolean hasKilled(LocalMember server) {
+        return killed.contains(server.name());
+    }
+
+    /** The names of the servers that are frozen. */
+    List<String> paused() {
+        return paused.stream().sorted().toList();
+    }
+
+    /** The faults of links and clocks that are in force, in words. */
+    List<String> faults() {
+        var faults = new ArrayList<>(network.faults());
+        jumps.forEach((name, by) -> faults.add("clock: %s was set by %+d ms".formatted(name, by.toMillis())));
+        return faults;
+    }
+}

@@ -1,0 +1,199 @@
+package io.raftkv.server.localcluster;
+
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.server.localcluster.live.LiveTrace;
+import io.raftkv.server.localcluster.live.PageServer;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a local cluster one that can be cut and watched. It runs in the process that has started the servers, for as long
+ * as they do: it carries their links, follows their traces, and serves the live page.
+ */
+final class Supervisor implements AutoCloseable {
+
+    /** So that some seconds of puts are enough to see a snapshot. */
+    static final int SNAPSHOT_COUNT = 1000;
+
+    static final int CATCHUP_ENTRIES = 100;
+
+    private static final int POLL_MILLIS = 20;
+    private static final int KEYS_MILLIS = 250;
+
+    /** How fast things happen. */
+    enum Pace {
+        NORMAL(100, 1000, 0, 5),
+        SLOW_MOTION(1000, 6000, 400, 20);
+
+        private final int heartbeatMillis;
+        private final int electionMillis;
+        private final Duration delay;
+        private final Duration clientTimeout;
+
+        Pace(int heartbeatMillis, int electionMillis, int delayMillis, int clientSeconds) {
+            this.heartbeatMillis = heartbeatMillis;
+            this.electionMillis = electionMillis;
+            this.delay = Duration.ofMillis(delayMillis);
+            this.clientTimeout = Duration.ofSeconds(clientSeconds);
+        }
+    }
+
+    private final List<LocalMember> members;
+    private final Pace pace;
+    private final PrintStream out;
+    private final LocalNetwork network;
+    private final LocalClients clients;
+    private final ProcessCluster cluster;
+    private final LiveTrace trace;
+    private final LiveCommands commands;
+    private final PageServer page;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("traces").daemon().factory());
+
+    /** While a cluster starts, the terminal shows only its progress. */
+    private volatile boolean isReady;
+
+    /**
+     * Must be created before the servers start.
+     *
+     * @param plain the cluster, with servers as in production
+     * @param html the explorer
+     */
+    Supervisor(ProcessCluster plain, List<LocalMember> members, Pace pace, String html, PrintStream out)
+            throws IOException {
+        this.members = members;
+        this.pace = pace;
+        this.out = out;
+        Path directory = plain.directory();
+        Path kept = ServerLauncher.traces(directory);
+        Path traces = Files.createDirectories(Files.isDirectory(kept) ? kept : directory.resolve("live"));
+        var files = members.stream().map(member -> member.traceFile(traces)).toList();
+        network = new LocalNetwork(members);
+        clients = new LocalClients(pace.clientTimeout);
+        cluster = plain.withEnvironment(member -> environment(member, member.traceFile(traces)));
+        trace = new LiveTrace(files, electionTimeout(), System::nanoTime, this::tell);
+        commands = new LiveCommands(cluster, network, clients, trace, out);
+        page = new PageServer(html, trace, this::execute);
+        new SupervisorFile(LocalProcess.of(ProcessHandle.current()), page.address()).write(directory);
+        var unusedPolls = timer.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var unusedKeys = timer.scheduleWithFixedDelay(this::showPresent, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Variables and not flags, so that the user's own variables can take precedence. */
+    private Map<String, String> environment(LocalMember member, Path traceFile) {
+        var variables = new HashMap<>(Map.of(
+                "RAFTKV_SNAPSHOT_COUNT", Integer.toString(SNAPSHOT_COUNT),
+                "RAFTKV_SNAPSHOT_CATCHUP_ENTRIES", Integer.toString(CATCHUP_ENTRIES),
+                "RAFTKV_HEARTBEAT_INTERVAL", Integer.toString(pace.heartbeatMillis),
+                "RAFTKV_ELECTION_TIMEOUT", Integer.toString(pace.electionMillis)));
+        variables.keySet().removeIf(name -> setting(name) != null);
+        variables.put("RAFTKV_TRACE_FILE", traceFile.toString());
+        variables.put("RAFTKV_ENABLE_FAULT_INJECTION", "true");
+        // The reads with which a server warms up would bury the steps that the user has caused.
+        variables.put(
+                "RAFTKV_JAVA_OPTS",
+                System.getenv().getOrDefault("RAFTKV_JAVA_OPTS", "") + " -Draftkv.practice-reads=0 "
+                        + network.jvmFlag(member));
+        return variables;
+    }
+
+    private static @Nullable String setting(String variable) {
+        return System.getenv().getOrDefault(variable, System.getenv(variable.replace("RAFTKV_", "ETCD_")));
+    }
+
+    private Duration electionTimeout() {
+        String own = setting("RAFTKV_ELECTION_TIMEOUT");
+        return Duration.ofMillis(own != null && own.matches("\\d{1,9}") ? Long.parseLong(own) : pace.electionMillis);
+    }
+
+    /** The cluster, with servers that use this supervisor. */
+    ProcessCluster cluster() {
+        return cluster;
+    }
+
+    /** The address of the live page. */
+    URI address() {
+        return page.address();
+    }
+
+    /** All servers have started and there is a leader. */
+    void ready() {
+        isReady = true;
+        network.setUsualDelay(pace.delay);
+    }
+
+    /** Must be called when the process of a server has ended. Returns whether a command has killed it. */
+    boolean explainsEndOf(LocalMember member) {
+        if (commands.hasKilled(member)) {
+            return true;
+        }
+        try {
+            trace.stopped(member.name(), "has stopped");
+        } catch (IOException e) {
+            giveUp(e);
+        }
+        return false;
+    }
+
+    /** A line of a server's log, with names in place of ids. */
+    String withNames(String line) {
+        return trace.withNames(line);
+    }
+
+    private void tell(String sentence) {
+        if (isReady) {
+            out.println(sentence);
+        }
+    }
+
+    private String execute(List<String> words) {
+        String result = commands.execute(words);
+        showPresent();
+        return result;
+    }
+
+    private void poll() {
+        try {
+            trace.poll();
+        } catch (IOException | RuntimeException e) {
+            giveUp(e);
+        }
+    }
+
+    private void giveUp(Exception e) {
+        out.println("cannot follow the servers' traces, so no more steps are shown until the cluster is restarted: "
+                + (e instanceof IOException trouble ? FileTrouble.reason(trouble) : e));
+        timer.shutdown();
+    }
+
+    private void showPresent() {
+        if (trace.isWatched()) {
+            members.forEach(clients::refreshKeys);
+            trace.setPresent(new TreeMap<>(Map.of(
+                    "keys", new TreeMap<>(clients.keys()),
+                    "paused", commands.paused(),
+                    "faults", commands.faults())));
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        timer.shutdown();
+        page.close();
+        trace.close();
+        clients.close();
+        network.close();
+    }
+}

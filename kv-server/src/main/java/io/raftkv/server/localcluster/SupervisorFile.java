@@ -1,0 +1,87 @@
+package io.raftkv.server.localcluster;
+
+import com.google.gson.Gson;
+import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.server.config.StartRefusedException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The file {@code supervisor} in the data directory of a local cluster, by which other terminals reach its {@link
+ * Supervisor}. It contains the page's token, so only its owner can read it.
+ *
+ * @param page the address of the live page
+ */
+record SupervisorFile(LocalProcess process, URI page) {
+
+    /** Longer than a restart of a server that does not stop by itself. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static Path in(Path clusterDir) {
+        return clusterDir.resolve("supervisor");
+    }
+
+    /** Empty if the cluster has no supervisor. The process of one that was killed is not alive. */
+    static Optional<SupervisorFile> read(Path clusterDir) {
+        try {
+            String[] fields = Files.readString(in(clusterDir)).strip().split(" ", 3);
+            var process = new LocalProcess(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
+            return Optional.of(new SupervisorFile(process, URI.create(fields[2])));
+        } catch (NoSuchFileException none) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new StartRefusedException(in(clusterDir) + " cannot be read: " + FileTrouble.reason(e), e);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new StartRefusedException(in(clusterDir) + " is damaged; delete it, and restart the cluster", e);
+        }
+    }
+
+    /** Empty unless the cluster has a supervisor that runs. */
+    static Optional<SupervisorFile> ofRunning(Path clusterDir) {
+        return read(clusterDir).filter(supervisor -> supervisor.process().isAlive());
+    }
+
+    void write(Path clusterDir) throws IOException {
+        Path next = Files.createTempFile(clusterDir, "supervisor", ".next"); // only for its owner
+        Files.writeString(next, process.pid() + " " + process.startedAt() + " " + page + "\n");
+        Files.move(next, in(clusterDir), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    static void delete(Path clusterDir) {
+        try {
+            Files.deleteIfExists(in(clusterDir));
+        } catch (IOException e) {
+            throw new StartRefusedException(in(clusterDir) + " cannot be deleted: " + FileTrouble.reason(e), e);
+        }
+    }
+
+    /** Lets the supervisor {@linkplain LiveCommands#execute execute} a command. */
+    String send(List<String> words) {
+        var request = HttpRequest.newBuilder(page.resolve("command"))
+                .timeout(TIMEOUT)
+                .POST(HttpRequest.BodyPublishers.ofString(new Gson().toJson(words)))
+                .build();
+        try (HttpClient client = ClusterView.newClient()) {
+            var response = client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                    .handle((answer, failure) -> answer)
+                    .join();
+            if (response == null) {
+                throw new StartRefusedException("the process that supervises the cluster (pid " + process.pid()
+                        + ") does not answer; resume it if it is suspended, or stop the cluster");
+            } else if (response.statusCode() != 200) {
+                throw new StartRefusedException(response.body());
+            }
+            return response.body();
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package io.raftkv.server.localcluster.live;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import io.raftkv.raft.node.Recording;
+import io.raftkv.server.localcluster.live.History.Event;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The steps of all servers in one order, as they happen, together with the faults. Under heavy load, it skips steps and
+ * gives the servers' states once a second instead. Any thread may call any method.
+ */
+public final class LiveTrace implements AutoCloseable {
+
+    /** More steps a second, besides heartbeats, would only keep a browser busy. */
+    static final int MOST_STEPS = 400;
+
+    private static final int LONGEST_LINE = 256 << 10;
+    private static final long SECOND = 1_000_000_000;
+    private static final Gson GSON = new Gson();
+
+    private final List<TraceTail> tails = new ArrayList<>();
+    private final LongSupplier clock;
+    private final Consumer<String> terminal;
+    private final TracedStates states = new TracedStates();
+    private final Narrator narrator;
+    private final History history = new History();
+    private final Set<BlockingQueue<String>> subscribers = new HashSet<>();
+    private final Set<String> stopped = new HashSet<>();
+
+    /** Lines that were read, but may come after one that another server has not written yet. */
+    private final List<TraceLine> early = new ArrayList<>();
+
+    private long secondBegan;
+    private int stepsInSecond;
+    private long skipped;
+    private boolean isSkipping;
+    private String present = "{}";
+
+    /**
+     * Must be created before the servers start.
+     *
+     * @param files their trace files
+     * @param electionTimeout of the servers, to name it in sentences
+     * @param clock the clock of the traces, {@link System#nanoTime}
+     * @param terminal receives the sentences about important steps and faults
+     */
+    public LiveTrace(List<Path> files, Duration electionTimeout, LongSupplier clock, Consumer<String> terminal)
+            throws IOException {
+        for (Path file : files) {
+            tails.add(new TraceTail(file));
+        }
+        this.narrator = new Narrator(states, electionTimeout);
+        this.clock = clock;
+        this.terminal = terminal;
+        this.secondBegan = clock.getAsLong();
+    }
+
+    /** Reads and publishes what the servers have done since the last call. */
+    public synchronized void poll() throws IOException {
+        // A message is in its sender's trace before it is sent. So if it has arrived by now, that line is read below.
+        long now = clock.getAsLong();
+        for (TraceTail tail : tails) {
+            tail.read(text -> early.add(new TraceLine(text)));
+        }
+        record Timed(long now, TraceLine line) {}
+        var due = early.stream()
+                .map(line -> new Timed(line.now(), line))
+                .sorted(Comparator.comparingLong(Timed::now))
+                .toList();
+        early.clear();
+        for (Timed timed : due) {
+            if (timed.now() <= now) {
+                follow(timed.line());
+            } else {
+                early.add(timed.line());
+            }
+        }
+        if (now - secondBegan >= SECOND) {
+            endSecond(now);
+        }
+    }
+
+    private void follow(TraceLine line) {
+        List<String> sentences = narrator.tell(line);
+        states.apply(line);
+        sentences.forEach(terminal);
+        if (line.isState()) {
+            stopped.remove(states.nameOf(line.server()));
+        } else if (line.isHeartbeat()) {
+            if (!isSkipping) {
+                send(json(Event.ofTrace(line.text())));
+            }
+            return;
+        }
+        stepsInSecond++;
+        isSkipping |= stepsInSecond > MOST_STEPS || line.text().length() > LONGEST_LINE;
+        if (!isSkipping || line.isState()) {
+            publish(new Event(line.text(), sentences, ""));
+        } else {
+            skipped++;
+            sentences.forEach(sentence -> say(sentence, "skipped"));
+        }
+    }
+
+    private void endSecond(long now) {
+        if (isSkipping) {
+            say("Heavy load: " + skipped + " steps are left out.", "skipped");
+            states.names().stream()
+                    .filter(name -> !stopped.contains(name))
+                    .forEach(name -> publish(Event.ofTrace(states.line(name))));
+        }
+        isSkipping &= stepsInSecond > MOST_STEPS;
+        skipped = 0;
+        stepsInSecond = 0;
+        secondBegan = now;
+    }
+
+    private void say(String sentence, String topic) {
+        publish(new Event(line(Map.of("said", sentence)), List.of(sentence), topic));
+    }
+
+    /** A server's process has ended; {@code how} follows its name, such as "is killed". Only the first call counts. */
+    public synchronized void stopped(String name, String how) throws IOException {
+        poll();
+        states.idOf(name).filter(id -> stopped.add(name)).ifPresent(id -> {
+            publish(new Event(line(Map.of("server", id, "stopped", how)), List.of(name + " " + how), name));
+        });
+    }
+
+    /**
+     * A fault has begun or ended.
+     *
+     * @param cuts the links that are cut from now on, each as the names of its sender and its receiver
+     */
+    public synchronized void fault(String sentence, List<List<String>> cuts) throws IOException {
+        poll();
+        publish(new Event(line(Map.of("said", sentence, "cuts", cuts)), List.of(sentence), "cuts"));
+    }
+
+    private String line(Map<String, Object> fields) {
+        JsonObject line = GSON.toJsonTree(fields).getAsJsonObject();
+        line.addProperty("now", clock.getAsLong());
+        return line.toString();
+    }
+
+    /** Tells the pages something that is only true now, such as the servers' keys, if it has changed. */
+    public synchronized void setPresent(Map<String, Object> facts) {
+        String next = GSON.toJson(Map.of("present", facts));
+        if (!next.equals(present)) {
+            present = next;
+            send(next);
+        }
+    }
+
+    /** Replaces the ids of members in a line of a server's log by their names. */
+    public synchronized String withNames(String text) {
+        String named = text;
+        for (String name : states.names()) {
+            named = named.replace(Long.toHexString(states.idOf(name).orElseThrow()), name);
+        }
+        return named;
+    }
+
+    private void publish(Event event) {
+        history.add(event);
+        send(json(event));
+    }
+
+    private static String json(Event event) {
+        return "{\"line\":" + event.line() + ",\"sentences\":" + GSON.toJson(event.sentences()) + "}";
+    }
+
+    /** A subscriber that cannot keep up loses its subscription, and must begin again. */
+    private void send(String json) {
+        subscribers.removeIf(queue -> !queue.offer(json));
+    }
+
+    /** A queue of JSON objects: the servers' names by their ids, the history, the present, and then each later event. */
+    synchronized BlockingQueue<String> subscribe() {
+        var queue = new ArrayBlockingQueue<String>(History.MOST_EVENTS + 5 * MOST_STEPS);
+        var names = states.names().stream()
+                .collect(Collectors.toMap(name -> states.idOf(name).orElseThrow(), name -> name));
+        queue.add(GSON.toJson(Map.of("names", names)));
+        history.all().forEach(event -> queue.add(json(event)));
+        queue.add(present);
+        subscribers.add(queue);
+        return queue;
+    }
+
+    synchronized boolean isSubscribed(BlockingQueue<String> queue) {
+        return subscribers.contains(queue);
+    }
+
+    synchronized void unsubscribe(BlockingQueue<String> queue) {
+        subscribers.remove(queue);
+    }
+
+    /** Whether a page is open. */
+    public synchronized boolean isWatched() {
+        return !subscribers.isEmpty();
+    }
+
+    /** The history as a file for the explorer. */
+    synchronized String recording() {
+        var heading = new Recording.Heading("A local cluster", "", "The latest steps of its servers.", "");
+        return history.all().stream()
+                .map(event -> event.line() + "\n")
+                .collect(Collectors.joining("", new Recording(heading).toString(), ""));
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        subscribers.clear();
+        for (TraceTail tail : tails) {
+            tail.close();
+        }
+        tails.clear();
+    }
+}

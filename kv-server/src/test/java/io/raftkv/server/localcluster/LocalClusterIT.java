@@ -1,0 +1,140 @@
+package io.raftkv.server.localcluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftkv.client.Get;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.KvClientConfig;
+import io.raftkv.client.KvException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code bin/cluster} with three real servers. */
+@Tag("slow")
+@EnabledOnOs({OS.LINUX, OS.MAC})
+class LocalClusterIT {
+
+    /** Below the ports that the system and other tests choose. */
+    private static final int BASE_PORT = 9_370;
+
+    @TempDir
+    static Path directory;
+
+    private static SupervisorFile supervisor;
+
+    @BeforeAll
+    static void start() throws Exception {
+        assertThat(cluster(0, "--detach", "--base-port=" + BASE_PORT)).contains("watch it at:");
+        supervisor = SupervisorFile.ofRunning(directory).orElseThrow();
+    }
+
+    @AfterAll
+    static void stopEndsTheSupervisorToo() throws Exception {
+        cluster(0, "stop");
+        assertThat(supervisor.process().isAlive()).isFalse();
+        assertThat(cluster(2, "heal")).contains("is not running");
+    }
+
+    @BeforeEach
+    void heal() {
+        supervisor.send(List.of("heal"));
+    }
+
+    @Test
+    void clientsReachAnIsolatedServerWhichHasOnlyOldData() throws Exception {
+        try (var first = clientOf(1);
+                var second = clientOf(2)) {
+            patiently().until(() -> first.put("news", "old") != null);
+            assertThat(cluster(0, "isolate", "1")).contains("n1 is cut off from n2, n3");
+            patiently().until(() -> second.put("news", "new") != null);
+
+            var stale = Get.of("news").consistency(Get.Consistency.SERIALIZABLE);
+            patiently()
+                    .until(() -> first.get(stale).first().value().toStringUtf8().equals("old"));
+            assertThatThrownBy(() -> first.get("news")).isInstanceOf(KvException.class);
+            assertThat(cluster(0, "status")).contains("COMMIT", "cut: between n1 and n2", "cut: between n1 and n3");
+
+            cluster(0, "heal");
+            patiently()
+                    .until(() ->
+                            first.get("news").first().value().toStringUtf8().equals("new"));
+        }
+    }
+
+    @Test
+    void leaderThatHearsNothingStepsDownAndTheTerminalSaysWhy() throws Exception {
+        patiently().until(() -> supervisor.send(List.of("isolate", "leader")).contains("cut off"));
+        patiently()
+                .untilAsserted(() -> assertThat(Files.readString(directory.resolve("cluster.log")))
+                        .containsPattern("n\\d steps down: no majority for 1 s")
+                        .containsPattern("n\\d votes for n\\d in term \\d+"));
+    }
+
+    @Test
+    void statusListsTheFaultsInForceUntilTheyAreHealed() throws Exception {
+        cluster(0, "partition", "--one-way", "n1", "n2");
+        cluster(0, "clock", "n3", "-2s");
+        supervisor.send(List.of("slow", "n2", "200ms"));
+        assertThat(supervisor.send(List.of("faults")).lines())
+                .containsExactly(
+                        "cut: from n1 to n2",
+                        "slow: 200 ms for each message from and to n2",
+                        "clock: n3 was set by -2000 ms");
+        heal();
+        assertThat(supervisor.send(List.of("faults"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            isolate n9           | there is no server
+            partition n1 n1,n2   | n1 is named twice
+            partition n1,n2,n3   | servers on both sides
+            partition            | servers on both sides
+            slow n1 200          | such as 200ms
+            slow n1 2h           | up to 1m
+            clock n1 soon        | such as +30s
+            put n1               | more arguments
+            explode              | does not know
+            """)
+    void wrongCommandIsRefusedWithTheReasonAndChangesNothing(String command, String reason) {
+        assertThatThrownBy(() -> supervisor.send(List.of(command.split(" ")))).hasMessageContaining(reason);
+        assertThat(supervisor.send(List.of("faults"))).isEmpty();
+    }
+
+    private static ConditionFactory patiently() {
+        return await().atMost(Duration.ofMinutes(2)).ignoreExceptions();
+    }
+
+    private static KvClient clientOf(int server) {
+        return new KvClient(KvClientConfig.of("127.0.0.1:" + (BASE_PORT + 2 * (server - 1))));
+    }
+
+    private static String cluster(int status, String... arguments) throws Exception {
+        var command = new ArrayList<>(List.of("bin/cluster", "--data-dir=" + directory));
+        command.addAll(List.of(arguments));
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("raftkv_accept_old_build", "yes"); // never run Maven inside Maven
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        var process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(status);
+        return output;
+    }
+}

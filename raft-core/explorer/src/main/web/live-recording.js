@@ -1,0 +1,119 @@
+/** The servers of a local cluster are n1, n2 and so on. A rebuilt one has a new id, and keeps its name and its number. */
+class LiveNames extends RecordedNames {
+    constructor() {
+        super([]);
+    }
+
+    learn(id, name) {
+        this.numbers.set(String(id), Number(name.slice(1)));
+        this.given.set(Number(name.slice(1)), name);
+    }
+
+    /** A server that has not written its name yet, or is not one of the cluster's, gets a number of its own. */
+    of(id) {
+        if (id !== 0 && !this.numbers.has(String(id))) {
+            this.numbers.set(String(id), LiveNames.FIRST_OTHER + this.numbers.size);
+            this.given.set(this.numbers.get(String(id)), RecordedNames.hex(String(id)).slice(0, 6));
+        }
+        return id === 0 ? 0 : this.numbers.get(String(id));
+    }
+
+    static FIRST_OTHER = 1000;
+}
+
+/** A recording that grows while it is shown. It cannot look ahead, and keeps only its latest moments. */
+class LiveRecording extends Recording {
+    static MOST_MOMENTS = 3000;
+    static MOST_ENTRIES = 2000;
+    static MOST_MESSAGES = 24;
+
+    /** A message that has not arrived after so many milliseconds counts as lost. */
+    static LONGEST_WAY = 5000;
+
+    /** Begins with the line of one server's state. {@code known} has the names of servers by their ids. */
+    constructor(first, known) {
+        const names = new LiveNames();
+        [...Object.entries(known), [first.server, first.name]].forEach(([id, name]) => names.learn(id, name));
+        const heading = {title: "The earliest moment that this page has kept", order: "time"};
+        super({lines: [first], heading, notes: [], isFlat: false, hasOneClock: true}, names);
+        this.forgotten = 0;
+    }
+
+    /** Reads an event of the cluster. Ids that would lose digits become texts. */
+    static parse(text) {
+        return JSON.parse(text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d{16,}/g, part => part.startsWith("\"") ? part : `"${part}"`));
+    }
+
+    /** Follows one more line, and returns the messages that it sends. */
+    add(line) {
+        if (line.name) {
+            this.names.learn(line.server, line.name);
+            this.observed.add(this.names.of(line.server));
+        }
+        this.sent = [];
+        this.arriving = line.input?.message && JSON.stringify(line.input.message);
+        this.messages = this.messages
+            .filter(message => line.now / 1e6 - message.sentAt < LiveRecording.LONGEST_WAY && !this.isLost(message))
+            .slice(-LiveRecording.MOST_MESSAGES);
+        const last = this.views.at(-1);
+        this.follow(line);
+        if (this.views.at(-1) === last && line.input?.message && line.input.message.from === line.input.message.to) {
+            // A disk has finished. That is no moment of its own, but the present must show it.
+            this.views[this.views.length - 1] = {...last, servers: this.view({}).servers};
+        }
+        this.forget();
+        return this.sent;
+    }
+
+    /** Whether a message cannot arrive. */
+    isLost({from, to}) {
+        return from !== to && (!this.servers.get(to)?.running || this.cuts.some(([a, b]) => a === from && b === to));
+    }
+
+    /** Only servers that write a trace get a card. */
+    addMembers() {
+    }
+
+    /** With a cut, a server may go on without a leader, so its state does not show whether it has restarted. */
+    isStillRunning(server) {
+        const known = this.servers.get(server.id);
+        return known?.running === true && known.role === server.role && known.term === server.term && known.leader === server.leader;
+    }
+
+    send(line) {
+        const {messages = [], messagesWhenDurable = [], snapshotsToSend = []} = line.effects;
+        this.sent = [...messages, ...messagesWhenDurable, ...snapshotsToSend].map(record => {
+            const message = this.message(record);
+            return {
+                ...message,
+                number: ++this.lastNumber,
+                sentAt: line.now / 1e6,
+                key: JSON.stringify(record),
+                lastOnDisk: messagesWhenDurable.includes(record) ? this.servers.get(message.from)?.log.at(-1)?.index : undefined,
+            };
+        });
+        // Heartbeats and their responses are not kept, so some of them would never be seen to arrive.
+        this.messages = [...this.messages, ...this.sent.filter(message => !isRoutine(message) || message.lastOnDisk)];
+    }
+
+    arrives(message) {
+        return message.key === this.arriving;
+    }
+
+    forget() {
+        if (this.views.length > LiveRecording.MOST_MOMENTS) {
+            const count = LiveRecording.MOST_MOMENTS / 10;
+            this.views.splice(0, count);
+            this.actions.splice(0, count);
+            this.forgotten += count;
+        }
+        for (const map of [this.entries, this.committed]) {
+            for (const key of map.keys()) {
+                if (map.size <= LiveRecording.MOST_ENTRIES) {
+                    break;
+                }
+                map.delete(key);
+            }
+        }
+    }
+}

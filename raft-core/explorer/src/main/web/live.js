@@ -1,0 +1,182 @@
+/**
+ * The page of a running local cluster. Its events arrive as a stream and extend a recording. The view follows the present,
+ * until the reader pauses it or steps back.
+ */
+class Live {
+    static MOST_SENTENCES = 200;
+
+    /** More messages in flight than these would hide the servers. */
+    static MOST_FLYING = 16;
+
+    constructor(play, player, network) {
+        this.play = play;
+        this.player = player;
+        this.network = network;
+        this.isFollowing = true;
+        this.isConnected = false;
+        this.present = {keys: {}, paused: [], faults: []};
+        this.recording = null;
+        this.sentences = [];
+        this.flying = 0;
+        this.drawing = null;
+        this.panel = new LivePanel(this);
+        this.experiments = new Experiments(byId("task"), play, this);
+        document.body.classList.add("live");
+        const events = new EventSource("events");
+        events.onopen = () => this.begin();
+        events.onmessage = ({data}) => this.receive(LiveRecording.parse(data));
+        events.onerror = () => {
+            this.isConnected = false;
+            this.panel.show();
+        };
+    }
+
+    /** Each connection begins with the cluster's history. The cluster ends one whose page has fallen behind. */
+    begin() {
+        this.isConnected = true;
+        this.hasSkipped = this.recording !== null;
+        this.hasHistory = false;
+        this.isFollowing = true;
+        this.recording = null;
+        this.sentences = [];
+    }
+
+    receive({names, line, sentences, present}) {
+        if (names) {
+            this.names = names;
+            return;
+        } else if (!line) {
+            this.present = present ?? this.present;
+            this.hasHistory = true;
+            this.drawSoon();
+            return;
+        }
+        line.now = Number(line.now);
+        if (this.recording === null) {
+            this.recording = line.name ? new LiveRecording(line, this.names) : null;
+            this.forgotten = 0;
+            return;
+        }
+        const last = this.recording.views.at(-1);
+        const sent = this.recording.add(line);
+        const moment = this.recording.forgotten + this.recording.views.length - 1;
+        this.sentences.push(...sentences.map(text => ({text, moment, now: line.now})));
+        this.sentences.splice(0, this.sentences.length - Live.MOST_SENTENCES);
+        if (this.hasHistory && this.isFollowing && !document.hidden && !stillness.matches) {
+            sent.filter(message => message.from !== message.to).forEach(message => this.fly(message));
+        }
+        if (this.hasHistory && this.recording.views.at(-1) !== last) {
+            this.drawSoon();
+        }
+    }
+
+    /** Events come in bursts, which are drawn once. */
+    drawSoon() {
+        this.drawing ??= setTimeout(() => {
+            this.drawing = null;
+            this.draw();
+        }, 15);
+    }
+
+    draw() {
+        if (this.recording === null) {
+            return;
+        }
+        const shift = this.recording.forgotten - this.forgotten;
+        this.forgotten = this.recording.forgotten;
+        if (this.isFollowing || this.play.at < shift) {
+            this.play.playBack(this.recording, this.isFollowing ? Infinity : 0);
+        } else {
+            this.play.at -= shift;
+            timeline.show(); // the moment that is shown stays as it is, also for a reader who scrolls its code
+            this.panel.show();
+        }
+    }
+
+    /** Called whenever a moment is shown. */
+    show() {
+        this.isFollowing &&= this.play.isAtEnd;
+        document.body.classList.toggle("following", this.isFollowing);
+        this.panel.show();
+        this.experiments.show();
+    }
+
+    resume() {
+        this.player.stop();
+        this.isFollowing = true;
+        this.draw();
+    }
+
+    /** Pauses the view at a moment, which is counted from the opening of the page. */
+    pauseAt(moment) {
+        this.isFollowing = false;
+        this.play.playBack(this.recording, moment - this.forgotten);
+    }
+
+    toggle() {
+        if (this.isFollowing) {
+            this.pauseAt(this.forgotten + this.play.at);
+        } else {
+            this.resume();
+        }
+    }
+
+    /** Real messages arrive within a millisecond, so they are drawn more slowly than they travel. */
+    fly(message) {
+        const {ring, root} = this.network;
+        if (this.flying >= Live.MOST_FLYING || !ring.places?.has(message.from) || !ring.places.has(message.to)) {
+            return;
+        }
+        const curve = ring.curve(message.from, message.to);
+        const end = this.recording.isLost(message) ? (curve.begin + curve.end) / 2 : curve.end;
+        const isSmall = isRoutine(message);
+        const token = el("span", {
+            class: `token flying ${termClass(message.term)} ${message.yes === undefined ? "request" : "response"}${isSmall ? " dot" : ""}`,
+            "aria-hidden": "true",
+        }, isSmall ? "" : shortName(message));
+        root.append(token);
+        this.flying++;
+        const frames = [0, 0.25, 0.5, 0.75, 1].map(part => {
+            const {x, y} = curve.at(curve.begin + (end - curve.begin) * part);
+            return {transform: `translate(${x}px, ${y}px)`, opacity: part === 1 ? 0.2 : 1};
+        });
+        token.animate(frames, {duration: isSmall ? 300 : 700}).finished.finally(() => {
+            token.remove();
+            this.flying--;
+        });
+    }
+
+    /**
+     * Lets the cluster execute a command, and returns what it says.
+     *
+     * @throws {Error} with the reason if it refuses or does not answer
+     */
+    async command(...words) {
+        const response = await fetch("command", {method: "POST", body: JSON.stringify(words)})
+            .catch(() => Promise.reject(new Error("the cluster does not answer; it was probably stopped")));
+        const text = await response.text();
+        if (!response.ok) {
+            throw new Error(text);
+        }
+        return text;
+    }
+
+    /** The servers as they are now, whatever the view shows. */
+    get servers() {
+        return [...this.recording?.servers.values() ?? []].sort((a, b) => a.id - b.id);
+    }
+
+    isPaused(server) {
+        return this.isFollowing && this.present.paused.includes(nameOf(server.id));
+    }
+
+    /** The buttons on a server's card. The past cannot be changed, so it has none. */
+    buttonsOf(server) {
+        const name = nameOf(server.id);
+        const button = verb => el("button", {
+            type: "button", "data-key": `${verb}${server.id}`, "aria-label": `${verb} ${name}`, onclick: () => this.panel.act(verb, name),
+        }, verb);
+        const verbs = !server.running ? ["restart"] : ["kill", this.isPaused(server) ? "resume" : "pause", "isolate"];
+        return this.isFollowing && this.play.isAtEnd && el("div", {class: "buttons"}, verbs.map(button));
+    }
+}
