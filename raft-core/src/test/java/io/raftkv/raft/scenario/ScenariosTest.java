@@ -33,7 +33,7 @@ class ScenariosTest {
             "Figure 8, unsafe and safe",
             "Leader crashes before, during, after commit",
             "Vote survives a crash",
-            "Acknowledged before the fsync",
+            "Acknowledged but not forced (no fsync)",
             "Disruptive server returns",
             "Leader cut off from the majority",
             "Asymmetric link, half-deaf leader",

@@ -10,7 +10,8 @@ public final class AcknowledgedButNotForced implements Scenario {
 
     @Override
     public Lesson lesson() {
-        return new Lesson("acknowledged-but-not-forced", "Acknowledged before the fsync", "D 10.2.1", """
+        return new Lesson(
+                "acknowledged-but-not-forced", "Acknowledged but not forced (no fsync)", "D 10.2.1", """
                 S3 is disconnected. A client of S1 sets x to 1. S1 and S2 are a majority, so the entry is committed and
                 the client gets its answer. Then the power fails, and only S2 and S3 restart.
 
