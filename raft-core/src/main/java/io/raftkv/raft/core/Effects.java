@@ -281,4 +281,32 @@ public final class Effects {
     public long commitIndex() {
         return commitIndex;
     }
+
+    /** Omits the parts that are empty. */
+    @Override
+    public String toString() {
+        var parts = new ArrayList<String>();
+        addPart(parts, "writes", writes);
+        addPart(parts, "messages", messages);
+        addPart(parts, "messagesWhenDurable", messagesWhenDurable);
+        if (commitIndex != 0) {
+            parts.add("commitIndex=" + commitIndex);
+        }
+        addPart(parts, "grantedReads", grantedReads);
+        addPart(parts, "refusals", refusals);
+        addPart(parts, "refusedTransfers", refusedTransfers);
+        addPart(parts, "entriesToRead", entriesToRead);
+        if (snapshotWanted) {
+            parts.add("snapshotWanted");
+        }
+        addPart(parts, "snapshotsToSend", snapshotsToSend);
+        addPart(parts, "rules", rules);
+        return parts.isEmpty() ? "no effects" : String.join(" ", parts);
+    }
+
+    private static void addPart(List<String> parts, String name, List<?> values) {
+        if (!values.isEmpty()) {
+            parts.add(name + "=" + values);
+        }
+    }
 }

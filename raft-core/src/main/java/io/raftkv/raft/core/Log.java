@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -12,6 +13,8 @@ import java.util.List;
  * entries are compacted away.
  */
 public final class Log {
+
+    private static final int SHOWN_ENTRIES = 8;
 
     private final long cacheBytes;
     private SnapshotMetadata snapshot;
@@ -272,5 +275,22 @@ public final class Log {
         commitIndex = index;
         effects.reset(newSnapshot);
         effects.committed(index);
+    }
+
+    /** The commit index and the last entries. An entry that is not in memory is shown by its position only. */
+    @Override
+    public String toString() {
+        var shown = new ArrayList<String>();
+        if (startIndex() > 0) {
+            shown.add("snapshot to " + snapshot.lastIncluded());
+        }
+        long first = Math.max(firstIndex(), lastIndex - SHOWN_ENTRIES + 1);
+        if (first > firstIndex()) {
+            shown.add((first - firstIndex()) + " more");
+        }
+        for (long index = first; index <= lastIndex; index++) {
+            shown.add(String.valueOf(isInMemory(index) ? recent.get(index) : positionAt(index)));
+        }
+        return "log " + shown + " commitIndex=" + commitIndex;
     }
 }

@@ -20,9 +20,9 @@ public record Proposal(long number, ByteBuffer payload) {
         return LogEntry.OVERHEAD_BYTES + payload.remaining();
     }
 
-    /** Short, such as {@code 7 (12 B)} for number 7 and 12 bytes. */
+    /** Short, such as {@code #7 "x=1"} for number 7, or {@code #7 (12 B)} for 12 bytes that are not text. */
     @Override
     public String toString() {
-        return number + " (" + payload.remaining() + " B)";
+        return "#" + number + " " + LogEntry.describe(payload);
     }
 }

@@ -124,6 +124,11 @@ public final class Raft {
             answerWithCurrentTerm(message);
             return;
         }
+        dispatch(message);
+    }
+
+    /** Passes a message of the current term to the method that handles it. */
+    private void dispatch(Message message) {
         switch (message) {
             case AppendEntries request -> role = role.onAppendEntries(request, this);
             case AppendEntriesResponse response -> role = role.onAppendEntriesResponse(response, this);
@@ -243,18 +248,12 @@ public final class Raft {
         };
     }
 
-    /**
-     * The leader wants this server to take over. It starts an election at once, without a pre-vote, if it may become
-     * leader (D 3.10).
-     */
+    /** The leader wants this server to take over. If it may, it starts an election without a pre-vote (D 3.10). */
     Role takeOver() {
         return mayStand() ? Candidate.start(RequestVote.Reason.LEADERSHIP_TRANSFER, this) : role;
     }
 
-    /**
-     * A random time, one to two election timeouts from now, so that split votes are rare (P 5.2). For a server of lower
-     * priority it is later.
-     */
+    /** A random time, so that split votes are rare (P 5.2): in one to two election timeouts, or later by priority. */
     long newElectionDeadline() {
         long timeout = electionTimeoutNanos();
         long handicap = timeout * (RaftConfig.HIGHEST_PRIORITY - config.priority()) / RaftConfig.HIGHEST_PRIORITY;
@@ -389,5 +388,10 @@ public final class Raft {
     /** Notes a rule for readers who follow the steps. It changes nothing else. */
     void fired(Rule rule) {
         effects.fired(rule);
+    }
+
+    @Override
+    public String toString() {
+        return "S" + self() + " currentTerm=" + currentTerm + " votedFor=" + votedFor + ", " + role + ", " + log;
     }
 }

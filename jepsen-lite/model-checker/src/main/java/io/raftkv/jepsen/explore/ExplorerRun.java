@@ -146,12 +146,17 @@ final class ExplorerRun {
 
     /** The newest message that reads the same. */
     private long find(Message message) {
-        var text = symmetry.inShort(message.toString());
+        var text = symmetry.inShort(withoutCommands(message));
         return Stream.concat(run.world().messages().stream(), run.world().transfers().stream())
-                .filter(sent -> sent.message().toString().equals(text))
+                .filter(sent -> withoutCommands(sent.message()).equals(text))
                 .max(Comparator.comparingLong(World.Sent::number))
                 .orElseThrow(NotRepeatable::new)
                 .number();
+    }
+
+    /** A command is a number in the search and a letter in the run, of one byte in both. */
+    private static String withoutCommands(Message message) {
+        return message.toString().replaceAll("\".\"", "(1 B)");
     }
 
     private long last(Class<? extends Message> kind, long from, long to) {
