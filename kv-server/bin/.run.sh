@@ -89,7 +89,8 @@ train() (
 raftkv_provide_archive "$archive" train
 
 raftkv_exec_server() { # FLAG... -- CLASS ARGUMENT...
-  if [ -n "$cache" ] && [ -e "$cache/$archive" ]; then
+  # The archive has the project's core.
+  if ! raftkv_use_other_core && [ -n "$cache" ] && [ -e "$cache/$archive" ]; then
     set -- "$use_flag=$cache/$archive" "$@"
   fi
   raftkv_exec_with_flags "$@"

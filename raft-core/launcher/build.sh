@@ -87,7 +87,7 @@ raftkv_is_running() (
   # BusyBox never cuts the lines short, and has no flag against that.
   processes=$(ps -A -ww -o args= 2>/dev/null || ps -A -o args= 2>/dev/null) || exit
   for module do
-    case $processes in *" -cp $raftkv_root/$module/target/"*) exit 0 ;; esac
+    case $processes in *" -cp $raftkv_root/$module/target/"* | *":$raftkv_root/$module/target/"*) exit 0 ;; esac
   done
   exit 1
 )

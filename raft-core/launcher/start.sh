@@ -65,6 +65,18 @@ raftkv_is_older() { # FILE MINUTES
 
 java_options=${RAFTKV_JAVA_OPTS:-}
 
+# For use after raftkv_find_build. If RAFTKV_CORE_CLASSES names a directory with the classes of another Raft core, as `exercise`
+# does with a student's, puts it first on the class path. Otherwise returns 1.
+raftkv_use_other_core() {
+  [ -n "${RAFTKV_CORE_CLASSES:-}" ] || return 1
+  # Java would ignore a missing directory, and run the project's core.
+  if [ ! -f "$RAFTKV_CORE_CLASSES/io/raftkv/raft/core/Raft.class" ]; then
+    raftkv_say "RAFTKV_CORE_CLASSES names $RAFTKV_CORE_CLASSES, which has no compiled core; correct or unset it"
+    exit 2
+  fi
+  class_path=$RAFTKV_CORE_CLASSES:$class_path
+}
+
 # Replaces this process with Java. Arguments: the JVM's flags, which those of RAFTKV_JAVA_OPTS override, then --, then the main
 # class and its arguments.
 raftkv_exec() {

@@ -187,9 +187,11 @@ public record TestSpec(
                 + (conditions == Conditions.USUAL ? "" : " --conditions " + conditions);
     }
 
-    /** The tester's script, as the user typed it, so that suggested commands work in the same directory. */
+    /** The tester's script, as the user typed it, so that suggested commands work in the same directory, and with the same core. */
     static String tester() {
-        return quoted(Path.of(System.getProperty("raftkv.jepsen.program", "jepsen-lite/bin/jepsen-lite")));
+        String core = System.getenv().getOrDefault("RAFTKV_CORE_CLASSES", "");
+        return (core.isEmpty() ? "" : "RAFTKV_CORE_CLASSES=" + quoted(core) + " ")
+                + quoted(Path.of(System.getProperty("raftkv.jepsen.program", "jepsen-lite/bin/jepsen-lite")));
     }
 
     /** Quotes a text so that a shell reads it as one word. */

@@ -16,6 +16,7 @@ final class UnknownVariables {
     /** Used by the scripts and by {@code kvctl}, which may share an environment with the server. */
     private static final Set<String> OF_OTHERS = Set.of(
             "RAFTKV_JAVA_OPTS",
+            "RAFTKV_CORE_CLASSES",
             "RAFTKV_ENDPOINTS",
             "RAFTKV_CACERT",
             "RAFTKV_CERT",
