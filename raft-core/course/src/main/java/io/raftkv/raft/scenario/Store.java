@@ -3,6 +3,8 @@ package io.raftkv.raft.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.scenario.session.Sessions;
+import io.raftkv.raft.scenario.session.Sessions.LastAnswer;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -19,11 +21,8 @@ final class Store implements InMemoryStateMachine.State<String> {
     /** A value, and the number of commands applied up to and including the one that wrote it. */
     private record Value(String text, long revision) {}
 
-    /** The last answer of a client session, and the number of its request. */
-    private record LastAnswer(long sequence, String answer) {}
-
     private final Map<String, Value> values = new TreeMap<>();
-    private final Map<String, LastAnswer> sessions = new TreeMap<>();
+    private final Sessions sessions = new Sessions();
     private long revision;
 
     /** The value of a key, empty if there is none. */
@@ -40,15 +39,9 @@ final class Store implements InMemoryStateMachine.State<String> {
     public String apply(ByteBuffer payload) {
         Command command = Command.parse(UTF_8.decode(payload).toString());
         revision++;
-        LastAnswer last = sessions.get(command.session());
-        if (last != null && last.sequence() >= command.sequence()) {
-            return last.answer();
-        }
-        String answer = apply(command);
-        if (command.hasSession()) {
-            sessions.put(command.session(), new LastAnswer(command.sequence(), answer));
-        }
-        return answer;
+        return command.hasSession()
+                ? sessions.applyOnce(command.session(), command.sequence(), () -> apply(command))
+                : apply(command);
     }
 
     private String apply(Command command) {
@@ -86,8 +79,9 @@ final class Store implements InMemoryStateMachine.State<String> {
             out.writeUTF(entry.getValue().text());
             out.writeLong(entry.getValue().revision());
         }
-        out.writeInt(sessions.size());
-        for (Map.Entry<String, LastAnswer> entry : sessions.entrySet()) {
+        Map<String, LastAnswer> lastAnswers = sessions.snapshot();
+        out.writeInt(lastAnswers.size());
+        for (Map.Entry<String, LastAnswer> entry : lastAnswers.entrySet()) {
             out.writeUTF(entry.getKey());
             out.writeLong(entry.getValue().sequence());
             out.writeUTF(entry.getValue().answer());
@@ -97,13 +91,14 @@ final class Store implements InMemoryStateMachine.State<String> {
     @Override
     public void load(DataInput in) throws IOException {
         values.clear();
-        sessions.clear();
         revision = in.readLong();
         for (int left = in.readInt(); left > 0; left--) {
             values.put(in.readUTF(), new Value(in.readUTF(), in.readLong()));
         }
+        var lastAnswers = new TreeMap<String, LastAnswer>();
         for (int left = in.readInt(); left > 0; left--) {
-            sessions.put(in.readUTF(), new LastAnswer(in.readLong(), in.readUTF()));
+            lastAnswers.put(in.readUTF(), new LastAnswer(in.readLong(), in.readUTF()));
         }
+        sessions.restore(lastAnswers);
     }
 }

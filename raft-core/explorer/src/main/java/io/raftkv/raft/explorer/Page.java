@@ -1,6 +1,7 @@
 package io.raftkv.raft.explorer;
 
 import io.raftkv.raft.core.RaftConfig.Elections;
+import io.raftkv.raft.playback.view.Explorer;
 import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 

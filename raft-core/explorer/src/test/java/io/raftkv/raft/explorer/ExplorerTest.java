@@ -2,6 +2,8 @@ package io.raftkv.raft.explorer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.playback.view.Explorer;
+import io.raftkv.raft.playback.view.Json;
 import org.junit.jupiter.api.Test;
 
 /** What the scripts of the page get to see. */

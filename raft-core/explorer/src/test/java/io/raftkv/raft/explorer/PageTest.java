@@ -11,6 +11,7 @@ import io.raftkv.raft.node.Recording;
 import io.raftkv.raft.node.ServerState;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.playback.ExplorerPage;
+import io.raftkv.raft.playback.view.Explorer;
 import io.raftkv.raft.world.Run;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -288,6 +289,13 @@ class PageTest {
         drop("wrong.json", failing + ".replace(/(.prevLog.:[^}]*.index.:1,.term.):1/g, '$1:7')");
         assertThat(text(".suspect p")).contains("follows entry 1 of term 7, but its own entry 1 has term 1");
         assertThat(text(".source")).contains("onAppendEntries");
+    }
+
+    @Test
+    void failureShowsItsVerdictFirstOnAPhone() throws IOException {
+        browser.resize(375, 667);
+        drop("failed.json", "(await embedded('snapshot-for-a-slow-follower') + JSON.stringify({broken: 'later'}))");
+        assertInView("phone-failure", ".broken");
     }
 
     @Test

@@ -30,8 +30,12 @@ public final class ModelDisk {
     private List<ByteBuffer> snapshotCommands = List.of();
     private List<LogEntry> log = new ArrayList<>();
 
-    ModelDisk(Map<LogPosition, List<ByteBuffer>> sentSnapshots) {
+    /** Whether it refuses a second vote in a term, as the library's storage does. */
+    private final boolean guardsVote;
+
+    ModelDisk(Map<LogPosition, List<ByteBuffer>> sentSnapshots, boolean guardsVote) {
         this.sentSnapshots = sentSnapshots;
+        this.guardsVote = guardsVote;
     }
 
     /**
@@ -43,7 +47,7 @@ public final class ModelDisk {
         switch (write) {
             case Effects.Write.TermAndVote(long newTerm, long newVote) -> {
                 require(newTerm >= currentTerm, write);
-                require(newTerm > currentTerm || votedFor == 0 || votedFor == newVote, write);
+                require(!guardsVote || newTerm > currentTerm || votedFor == 0 || votedFor == newVote, write);
                 currentTerm = newTerm;
                 votedFor = newVote;
             }
@@ -97,7 +101,7 @@ public final class ModelDisk {
     }
 
     ModelDisk copy() {
-        var copy = new ModelDisk(sentSnapshots);
+        var copy = new ModelDisk(sentSnapshots, guardsVote);
         copy.currentTerm = currentTerm;
         copy.votedFor = votedFor;
         copy.snapshot = snapshot;

@@ -44,8 +44,8 @@ public final class ModelServer {
     private long appliedCommand;
     private long persistedCommand;
 
-    ModelServer(RaftConfig config, Map<LogPosition, List<ByteBuffer>> sentSnapshots, long now) {
-        this(config, sentSnapshots, start -> new RepeatableRandom(config.self() * 1000 + start), now);
+    ModelServer(RaftConfig config, Map<LogPosition, List<ByteBuffer>> sentSnapshots, boolean guardsVote, long now) {
+        this(config, sentSnapshots, guardsVote, start -> new RepeatableRandom(config.self() * 1000 + start), now);
     }
 
     /**
@@ -55,18 +55,19 @@ public final class ModelServer {
      * @param random draws the election timeouts
      */
     public ModelServer(RaftConfig config, RandomGenerator random, long now) {
-        this(config, Map.of(), start -> random, now);
+        this(config, Map.of(), true, start -> random, now);
     }
 
     private ModelServer(
             RaftConfig config,
             Map<LogPosition, List<ByteBuffer>> sentSnapshots,
+            boolean guardsVote,
             IntFunction<RandomGenerator> randomOfStart,
             long now) {
         this.config = config;
         this.randomOfStart = randomOfStart;
-        this.written = new ModelDisk(sentSnapshots);
-        this.durable = new ModelDisk(sentSnapshots);
+        this.written = new ModelDisk(sentSnapshots, guardsVote);
+        this.durable = new ModelDisk(sentSnapshots, guardsVote);
         this.raft = start(now);
     }
 

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -41,7 +42,9 @@ public final class Run {
 
     private final World world;
     private final RaftConfig.Elections elections;
-    private int commands;
+    private final IntFunction<String> commands;
+    private final Consumer<World> check;
+    private int proposed;
 
     /** Servers 1 to {@code size}, which form a cluster and have never run; {@code observer} is told about each step. */
     public Run(int size, Consumer<Step> observer) {
@@ -50,8 +53,34 @@ public final class Run {
 
     /** The same with or without pre-vote. */
     public Run(int size, RaftConfig.Elections elections, Consumer<Step> observer) {
+        this(size, elections, new World(observer), Run::letter, unused -> {});
+    }
+
+    /**
+     * A run that goes on after a guarantee of Figure 3 is broken, so that the caller can see what becomes of the clients.
+     *
+     * @param commands gives the text of each command that clients propose, counted from 0
+     * @param check is called after each action, and ends the run by throwing
+     */
+    public static Run checkedBy(
+            Consumer<World> check,
+            int size,
+            RaftConfig.Elections elections,
+            IntFunction<String> commands,
+            Consumer<Step> observer) {
+        return new Run(size, elections, new World(observer, false), commands, check);
+    }
+
+    private Run(
+            int size,
+            RaftConfig.Elections elections,
+            World world,
+            IntFunction<String> commands,
+            Consumer<World> check) {
         this.elections = elections;
-        this.world = new World(observer);
+        this.world = world;
+        this.commands = commands;
+        this.check = check;
         List<Long> ids = LongStream.rangeClosed(1, size).boxed().toList();
         ids.forEach(id -> start(id, Configuration.of(ids)));
     }
@@ -103,7 +132,7 @@ public final class Run {
             }
             case Action.Propose(long server) -> {
                 requireRunning(server);
-                world.propose(server, ByteBuffer.wrap(nextCommand().getBytes(UTF_8)));
+                world.propose(server, ByteBuffer.wrap(commands.apply(proposed++).getBytes(UTF_8)));
             }
             case Action.Read(long server) -> {
                 requireRunning(server);
@@ -154,6 +183,7 @@ public final class Run {
             }
         }
         settle(sentBefore);
+        check.accept(world);
     }
 
     /**
@@ -281,10 +311,9 @@ public final class Run {
     // Clients.
 
     /** Commands are the letters from a to z, then a1 and so on. */
-    private String nextCommand() {
-        int round = commands / 26;
-        String letter = String.valueOf((char) ('a' + commands % 26));
-        commands++;
+    private static String letter(int command) {
+        int round = command / 26;
+        String letter = String.valueOf((char) ('a' + command % 26));
         return round == 0 ? letter : letter + round;
     }
 

@@ -56,6 +56,7 @@ public final class World {
     private record DiskRead(ModelServer server, int start, Effects.ReadEntries request) {}
 
     private final Consumer<Step> observer;
+    private final boolean isChecked;
     private final SortedMap<Long, ModelServer> servers = new TreeMap<>();
     private final Checks checks = new Checks();
     private final Reads reads = new Reads();
@@ -74,14 +75,20 @@ public final class World {
 
     /** A world without servers; {@code observer} is told about each step, also about one that breaks a guarantee. */
     public World(Consumer<Step> observer) {
+        this(observer, true);
+    }
+
+    /** The same, but unless it {@code isChecked}, servers go on after a broken guarantee or a second vote. */
+    World(Consumer<Step> observer, boolean isChecked) {
         this.observer = observer;
+        this.isChecked = isChecked;
     }
 
     // Servers.
 
     /** Starts a server that has never run. */
     public void start(RaftConfig config) {
-        servers.put(config.self(), new ModelServer(config, sentSnapshots, now));
+        servers.put(config.self(), new ModelServer(config, sentSnapshots, isChecked, now));
     }
 
     /** All servers, ascending by id. */
@@ -115,7 +122,9 @@ public final class World {
     public void restart(long id) {
         ModelServer server = server(id);
         server.restart(now);
-        checks.restarted(server);
+        if (isChecked) {
+            checks.restarted(server);
+        }
     }
 
     /** A server handles these inputs in one step. The inputs usually come from one of the methods below. */
@@ -145,7 +154,9 @@ public final class World {
 
     private void carryOut(ModelServer server, Effects effects, long ledTerm) {
         List<Message> durableNow = server.write(effects);
-        checks.check(server, ledTerm, effects);
+        if (isChecked) {
+            checks.check(server, ledTerm, effects);
+        }
         send(effects.messages());
         send(durableNow);
         effects.grantedReads().forEach(read -> reads.granted(server, read.readId(), read.readIndex()));
@@ -210,7 +221,9 @@ public final class World {
 
     private void send(List<Message> leaving) {
         for (Message message : leaving) {
-            checks.sent(message);
+            if (isChecked) {
+                checks.sent(message);
+            }
             messages.add(new Sent(++lastSent, now, message));
         }
     }

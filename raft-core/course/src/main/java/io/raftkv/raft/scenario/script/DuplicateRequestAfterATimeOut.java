@@ -43,7 +43,7 @@ public final class DuplicateRequestAfterATimeOut implements Scenario {
         Stage other = stage.another();
         other.say("The second run: the client has session c7, and this is its request number 1.");
         tryTwice(other, "c7#1 n+=1");
-        other.expect("n is 1", other.server(2).value("n").equals("1"));
+        other.expectEqual("n", "1", other.server(2).value("n"));
         Request next = other.write(2, "c7#2 n+=1");
         other.expect("its next request takes effect", next.told().equals("n=2"));
     }

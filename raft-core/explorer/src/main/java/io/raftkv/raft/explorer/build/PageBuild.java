@@ -6,6 +6,7 @@ import io.raftkv.raft.mistake.Mistakes;
 import io.raftkv.raft.mistake.Replacement;
 import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.scenario.script.Catalogue;
+import io.raftkv.raft.scenario.transcript.RecordedLessons;
 import io.raftkv.raft.scenario.transcript.ScenarioRecording;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,9 @@ public final class PageBuild {
     /** The argument is the directory of this module. */
     public static void main(String[] arguments) throws IOException {
         Path module = Path.of(arguments[0]);
-        write(module.resolve("target/page/explorer.html"), new PageBuild(module).page(RecordedLessons.texts()));
+        var lessons = RecordedLessons.texts(
+                name -> System.err.println("explorer: this core fails the lesson " + name + "; the page shows how"));
+        write(module.resolve("target/page/explorer.html"), new PageBuild(module).page(lessons));
     }
 
     String page(Map<String, String> recordings) throws IOException {

@@ -1,4 +1,4 @@
-package io.raftkv.raft.explorer;
+package io.raftkv.raft.playback.view;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.raftkv.raft.explorer;
+package io.raftkv.raft.playback.view;
 
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.PeerProgress;

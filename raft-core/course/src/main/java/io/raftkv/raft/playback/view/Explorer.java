@@ -1,4 +1,4 @@
-package io.raftkv.raft.explorer;
+package io.raftkv.raft.playback.view;
 
 import io.raftkv.raft.core.RaftConfig.Elections;
 import io.raftkv.raft.core.Rule;
@@ -25,7 +25,8 @@ public final class Explorer {
         this(size, Elections.WITH_PRE_VOTE);
     }
 
-    Explorer(int size, Elections elections) {
+    /** The same with or without pre-vote. */
+    public Explorer(int size, Elections elections) {
         this.run = new Run(size, elections, this::note);
     }
 

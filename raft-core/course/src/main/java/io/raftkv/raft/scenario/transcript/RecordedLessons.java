@@ -1,14 +1,14 @@
-package io.raftkv.raft.explorer.build;
+package io.raftkv.raft.scenario.transcript;
 
 import io.raftkv.raft.scenario.Scenario;
 import io.raftkv.raft.scenario.script.Catalogue;
-import io.raftkv.raft.scenario.transcript.ScenarioRecording;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Plays the scenarios that a browser cannot play itself, and records them. */
-final class RecordedLessons {
+public final class RecordedLessons {
 
     /** The scenarios about logs on disk and snapshots; {@code recorded-lessons.js} has their questions. */
     private static final List<String> NAMES = List.of(
@@ -29,19 +29,13 @@ final class RecordedLessons {
 
     private RecordedLessons() {}
 
-    /** The recordings by the names of the scenarios. */
-    static Map<String, String> texts() {
+    /** The recordings by the names of the scenarios. {@code onFailed} is given the name of each one that the core fails. */
+    public static Map<String, String> texts(Consumer<String> onFailed) {
         var texts = new TreeMap<String, String>();
         for (Scenario scenario : Catalogue.scenarios()) {
             String name = scenario.lesson().name();
             if (NAMES.contains(name)) {
-                texts.put(
-                        name,
-                        ScenarioRecording.of(
-                                scenario,
-                                SEED,
-                                failure -> System.err.println(
-                                        "explorer: this core fails the lesson " + name + "; the page shows how")));
+                texts.put(name, ScenarioRecording.of(scenario, SEED, failure -> onFailed.accept(name)));
             }
         }
         return texts;
