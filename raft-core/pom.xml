@@ -208,4 +208,55 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Mutation testing of the core by its own tests; see docs/contributing.md. -->
+      <id>pit</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <targetClasses>${raftkv.pit.classes}</targetClasses>
+              <targetTests>io.raftkv.raft.core.*Test</targetTests>
+              <!-- The first one is slow and random, and the second one reads sources. -->
+              <excludedTestClasses>*.CoreSchedulePropertyTest,*.PaperTablesTest</excludedTestClasses>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <jvmArgs>
+                <jvmArg>-Xmx512m</jvmArg>
+                <jvmArg>-XX:+UseSerialGC</jvmArg>
+                <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
+                <jvmArg>-Djqwik.database=target/jqwik-database-pit</jvmArg>
+              </jvmArgs>
+              <outputFormats>XML,HTML</outputFormats>
+              <!-- MutantsTest gives the class files of the mutants to the judge of the exercises. -->
+              <features>+export</features>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+      <properties>
+        <raftkv.pit.classes>io.raftkv.raft.core.*</raftkv.pit.classes>
+      </properties>
+    </profile>
+  </profiles>
 </project>

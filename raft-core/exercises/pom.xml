@@ -98,6 +98,13 @@
                   </includes>
                 </resource>
                 <resource>
+                  <directory>../course/src/main/java</directory>
+                  <targetPath>io/raftkv/raft/exercise/project/src/main/java</targetPath>
+                  <includes>
+                    <include>io/raftkv/raft/scenario/session/Sessions.java</include>
+                  </includes>
+                </resource>
+                <resource>
                   <directory>../testkit/src/main/java</directory>
                   <targetPath>io/raftkv/raft/exercise/project/src/test/java</targetPath>
                   <includes>
@@ -115,9 +122,11 @@
                     <exclude>**/ConfigurationTest.java</exclude>
                     <exclude>**/CoreSchedulePropertyTest.java</exclude>
                     <exclude>**/Event.java</exclude>
+                    <exclude>**/InvariantsTest.java</exclude>
                     <exclude>**/KnownBugsTest.java</exclude>
                     <exclude>**/PaperTablesTest.java</exclude>
                     <exclude>**/RaftConfigTest.java</exclude>
+                    <exclude>**/ReadableStateTest.java</exclude>
                     <exclude>**/RulesTest.java</exclude>
                     <exclude>**/ScheduledCluster.java</exclude>
                   </excludes>

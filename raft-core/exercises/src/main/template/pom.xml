@@ -41,6 +41,12 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
+        <configuration>
+          <!-- A correct solution may fail these. "./exercise check" runs them, and says what that costs. -->
+          <excludes>
+            <exclude>**/EfficiencyTest.java</exclude>
+          </excludes>
+        </configuration>
       </plugin>
     </plugins>
   </build>

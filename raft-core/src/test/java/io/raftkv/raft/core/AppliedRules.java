@@ -17,4 +17,10 @@ final class AppliedRules {
             assertThat(applied).contains(expected);
         }
     }
+
+    static void assertNotApplied(List<Rule> applied, Rule unexpected) {
+        if (!IS_EXERCISE) {
+            assertThat(applied).doesNotContain(unexpected);
+        }
+    }
 }

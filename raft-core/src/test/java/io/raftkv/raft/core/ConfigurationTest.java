@@ -200,6 +200,12 @@ class ConfigurationTest {
     }
 
     @Test
+    void countThatTheBytesCannotHoldIsRefusedBeforeAnythingIsAllocated() {
+        var bytes = ByteBuffer.allocate(13).put((byte) 1).putInt(2).putLong(7).flip();
+        assertThatThrownBy(() -> Configuration.decode(bytes)).hasMessageContaining("claims 2 of something in 8 bytes");
+    }
+
+    @Test
     void laterFormatIsNotGuessedAt() {
         assertThatThrownBy(() -> Configuration.decode(ByteBuffer.wrap(new byte[] {2, 0, 0, 0, 0})))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -58,7 +58,10 @@ class DiskFaultsTest {
     /** A server whose disk is full answers heartbeats, and drops messages with entries. */
     @Test
     void followerThatTakesNoEntriesIsSentOneMessageInAHeartbeatInterval() {
-        var cluster = Cluster.of(3);
+        int messageBytes = 1000;
+        var windows =
+                new RaftConfig.Windows(messageBytes, 256, 64 * messageBytes, 64 * messageBytes, 64 * messageBytes);
+        var cluster = Cluster.of(3, config -> config.withWindows(windows));
         cluster.elect(1);
         var dropped = new AtomicInteger();
         cluster.lose(message -> message.to() == 3
@@ -66,8 +69,8 @@ class DiskFaultsTest {
                 && !request.entries().isEmpty()
                 && dropped.incrementAndGet() > 0);
         for (int i = 0; i < 200; i++) {
-            var megabyte = ByteBuffer.allocate((1 << 20) - LogEntry.OVERHEAD_BYTES);
-            cluster.give(1, new Input.Proposed(List.of(new Proposal(i, megabyte))));
+            var wholeMessage = ByteBuffer.allocate(messageBytes - LogEntry.OVERHEAD_BYTES);
+            cluster.give(1, new Input.Proposed(List.of(new Proposal(i, wholeMessage))));
             cluster.settle();
         }
         cluster.run(Duration.ofSeconds(1));

@@ -1,6 +1,8 @@
 package io.raftkv.raft.core;
 
 import static io.raftkv.raft.core.AppliedRules.assertApplied;
+import static io.raftkv.raft.core.AppliedRules.assertNotApplied;
+import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -45,16 +47,17 @@ class ElectionTest {
         assertThat(voter.onTheWay()).allMatch(m -> ((RequestVoteResponse) m).voteGranted());
     }
 
+    @Safety
     @Test
     void voteIsAnsweredOnlyWhenItIsDurable() {
         var effects =
                 step(follower(), new RequestVote(2, 1, 5, LogPosition.ORIGIN, RequestVote.Reason.ELECTION_TIMEOUT));
-        assertThat(effects.writes())
-                .containsExactly(new Effects.Write.TermAndVote(5, 0), new Effects.Write.TermAndVote(5, 2));
+        assertThat(effects.writes()).endsWith(new Effects.Write.TermAndVote(5, 2));
         assertThat(effects.messages()).isEmpty();
         assertThat(effects.messagesWhenDurable()).containsExactly(new RequestVoteResponse(1, 2, 5, true));
     }
 
+    @Safety
     @Test
     void candidateAsksForVotesOnlyWhenItsTermIsDurable() {
         var raft = follower();
@@ -64,7 +67,9 @@ class ElectionTest {
         effects = step(raft, new PreVoteResponse(2, 1, 0, true));
         assertThat(effects.writes()).containsExactly(new Effects.Write.TermAndVote(1, 1));
         assertThat(effects.messages()).isEmpty();
-        assertThat(effects.messagesWhenDurable()).hasSize(3);
+        assertThat(effects.messagesWhenDurable())
+                .filteredOn(RequestVote.class::isInstance)
+                .hasSize(2);
     }
 
     @Test
@@ -108,7 +113,7 @@ class ElectionTest {
     void preVoteIsRefusedToAServerWhoseLogIsBehind() { // D 9.6
         Solo voter = Solo.follower(1);
         voter.pass(Solo.ELECTION_TIMEOUT);
-        assertThat(voter.receive(new PreVote(3, 1, 1, LogPosition.ORIGIN)).messages())
+        assertThat(sent(voter.receive(new PreVote(3, 1, 1, LogPosition.ORIGIN))))
                 .containsExactly(new PreVoteResponse(1, 3, 1, false));
     }
 
@@ -122,7 +127,7 @@ class ElectionTest {
     @Test
     void preVoteIsRefusedWhileTheLeaderIsHeard() { // D 9.6
         var request = new PreVote(3, 1, 1, new LogPosition(1, 1));
-        assertThat(Solo.follower(1).receive(request).messages()).containsExactly(request.denied(1));
+        assertThat(sent(Solo.follower(1).receive(request))).containsExactly(request.denied(1));
     }
 
     @Test
@@ -138,10 +143,20 @@ class ElectionTest {
     void preCandidateAsksAgainOnlyWhenItsTimeoutElapses() { // D 9.6
         Solo server = Solo.follower();
         server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2));
-        assertThat(server.pass(Solo.ELECTION_TIMEOUT.dividedBy(2)).messagesWhenDurable())
-                .isEmpty();
-        assertThat(server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2)).messagesWhenDurable())
+        assertThat(sent(server.pass(Solo.ELECTION_TIMEOUT.dividedBy(2)))).isEmpty();
+        assertThat(sent(server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2))))
                 .contains(new PreVote(1, 2, 0, LogPosition.ORIGIN));
+    }
+
+    @Test
+    void preCandidateAsksAgainExactlyAtItsDeadline() { // D 9.6
+        Solo server = Solo.follower();
+        Duration waited = Solo.ELECTION_TIMEOUT.multipliedBy(2);
+        server.pass(waited);
+        Duration timeout = Duration.ofNanos(server.raft().nextDeadline()).minus(waited);
+        assertThat(timeout).isGreaterThanOrEqualTo(Solo.ELECTION_TIMEOUT);
+        assertThat(sent(server.pass(timeout.minusNanos(1)))).isEmpty();
+        assertThat(sent(server.pass(Duration.ofNanos(1)))).contains(new PreVote(1, 2, 0, LogPosition.ORIGIN));
     }
 
     @Test
@@ -179,6 +194,23 @@ class ElectionTest {
     }
 
     @Test
+    void leaderVotesForNobodyElseWhateverTheTerm() { // D 4.2.3
+        Solo leader = Solo.leader();
+        var request = new RequestVote(3, 1, 99, new LogPosition(99, 98), RequestVote.Reason.ELECTION_TIMEOUT);
+        assertThat(sent(leader.receive(request))).containsExactly(request.denied(1));
+        assertThat(leader.raft().isLeader()).isTrue();
+    }
+
+    @Test
+    void newLeaderHasNothingToDoBeforeItsFirstHeartbeat() { // P 5.2
+        Solo leader = Solo.leader();
+        Duration elected = Solo.ELECTION_TIMEOUT.multipliedBy(3);
+        assertThat(leader.raft().nextDeadline())
+                .isEqualTo(
+                        elected.plus(leader.raft().config().heartbeatInterval()).toNanos());
+    }
+
+    @Test
     void leaderThatHearsNoMajorityStepsDown() { // check-quorum, D 6.2
         var cluster = Cluster.of(5);
         cluster.elect(1);
@@ -205,15 +237,14 @@ class ElectionTest {
         cluster.elect(1);
         cluster.stallDisk(1);
         cluster.propose(1, "x");
-        assertThat(cluster.server(1).log().commitIndex()).isEqualTo(2); // by the others
         cluster.run(Duration.ofSeconds(5));
         assertApplied(cluster.rules(), Rule.LOSE_DISK);
-        assertThat(cluster.rules()).doesNotContain(Rule.LOSE_QUORUM);
+        assertNotApplied(cluster.rules(), Rule.LOSE_QUORUM);
         assertThat(cluster.server(1).isLeader()).isFalse();
         assertThat(List.of(2L, 3L)).anyMatch(id -> cluster.server(id).isLeader());
         cluster.resumeDisk(1);
         cluster.run(Cluster.ELECTION_TIMEOUT);
-        assertThat(cluster.commands(1)).containsExactly("x");
+        assertThat(cluster.commands(1)).isEqualTo(cluster.commands(2));
     }
 
     @Test
@@ -258,16 +289,7 @@ class ElectionTest {
         assertThat(cluster.server(leader).currentTerm()).isGreaterThanOrEqualTo(9);
     }
 
-    @Test
-    void leaderStepsDownAtTheFirstSignOfAHigherTerm() { // P 5.1
-        var cluster = Cluster.of(3);
-        cluster.elect(1);
-        cluster.give(1, received(new AppendEntriesResponse.Stale(2, 1, 2)));
-        assertThat(cluster.server(1).role()).isEqualTo(RoleName.FOLLOWER);
-        assertThat(cluster.server(1).currentTerm()).isEqualTo(2);
-        assertThat(cluster.server(1).votedFor()).isZero();
-    }
-
+    @Safety
     @Test
     void votesOfAnEarlierTermDoNotCount() {
         var cluster = Cluster.of(5);

@@ -19,6 +19,7 @@ class ForwardingTest {
         assertThat(cluster.server(2).log().commitIndex()).isEqualTo(2);
     }
 
+    @Safety
     @Test
     void forwardedProposalThatArrivesTwiceIsAppendedOnce() { // retried-write-twice
         var cluster = Cluster.of(3);
@@ -28,6 +29,41 @@ class ForwardingTest {
         cluster.give(1, new Input.MessageReceived(forwarded));
         cluster.settle();
         assertThat(cluster.commands(1)).containsExactly("x");
+    }
+
+    @Safety
+    @Test
+    void copyOfAForwardedProposalIsRecognizedAfterLaterOnes() { // D 6.2
+        assertThat(acceptedOf(forwarded(2, 8), forwarded(2, 9), forwarded(2, 8)))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void eachFollowerHasItsOwnNumbers() { // D 6.2
+        assertThat(acceptedOf(forwarded(2, 9), forwarded(3, 9))).isEqualTo(2);
+    }
+
+    @Test
+    void followerMayCountFromALowerNumberAfterARestart() { // D 6.2
+        assertThat(acceptedOf(forwarded(2, (5L << Proposal.RUN_BITS) + 1), forwarded(2, 1)))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void leadersOwnProposalsMayComeInAnyOrder() { // D 6.2
+        assertThat(acceptedOf(forwarded(1, 9), forwarded(1, 8))).isEqualTo(2);
+    }
+
+    @Test
+    void forwardedMessageIsFilledUpToItsLimitAndIsNeverEmpty() {
+        int limit = (int) RaftConfig.Windows.DEFAULTS.maxAppendBytes();
+        var half = ByteBuffer.allocate(limit / 2 - LogEntry.OVERHEAD_BYTES);
+        var proposals =
+                List.of(new Proposal(1, ByteBuffer.allocate(limit)), new Proposal(2, half), new Proposal(3, half));
+        assertThat(Solo.sent(Solo.follower(1).give(new Input.Proposed(proposals))))
+                .extracting(
+                        message -> ((ForwardedProposals) message).proposals().size())
+                .containsExactly(1, 2);
     }
 
     @Test
@@ -69,5 +105,16 @@ class ForwardingTest {
         var cluster = Cluster.of(3);
         cluster.propose(2, "x");
         assertThat(cluster.refusals(2)).containsExactly(new Effects.Refused.ProposalRefused(1, Refusal.NOT_LEADER));
+    }
+
+    static ForwardedProposals forwarded(long from, long number) {
+        return new ForwardedProposals(from, 1, 1, List.of(new Proposal(number, ByteBuffer.allocate(0))));
+    }
+
+    /** How many of these proposals a leader appends. */
+    static long acceptedOf(ForwardedProposals... messages) {
+        Solo leader = Solo.leader();
+        List.of(messages).forEach(leader::receive);
+        return leader.raft().log().lastIndex() - 1;
     }
 }

@@ -41,6 +41,7 @@ class JointConsensusTest {
         assertThat(cluster.commands(1)).containsExactly("before");
     }
 
+    @Safety
     @Test
     void jointConfigurationNeedsBothMajorities() {
         var cluster = Cluster.of(3);
@@ -59,6 +60,7 @@ class JointConsensusTest {
         assertThat(cluster.server(1).configuration().voters()).containsExactly(1L, 4L, 5L);
     }
 
+    @Safety
     @Test
     void majorityOfTheNewVotersAloneCommitsNothing() { // P 6
         var cluster = Cluster.of(3);
@@ -73,6 +75,7 @@ class JointConsensusTest {
         assertThat(cluster.server(1).log().commitIndex()).isEqualTo(1);
     }
 
+    @Safety
     @Test
     void candidateInAJointConfigurationNeedsTheVotesOfBothMajorities() { // P 6
         var joint = Configuration.of(1L, 4L, 5L).jointWith(Configuration.of(1L, 2L, 3L));
@@ -88,6 +91,7 @@ class JointConsensusTest {
         assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
     }
 
+    @Safety
     @Test
     void truncationUndoesAllConfigurationsAmongTheDeletedEntries() { // P 6
         var old = Configuration.of(1L, 2L, 3L);
@@ -166,6 +170,7 @@ class JointConsensusTest {
         assertThat(points).isGreaterThan(10);
     }
 
+    @Safety
     @Test
     void configurationIsUndoneWithItsEntry() { // config-survives-truncation
         var cluster = Cluster.of(3);

@@ -1,6 +1,8 @@
 package io.raftkv.raft.core;
 
 import static io.raftkv.raft.core.AppliedRules.assertApplied;
+import static io.raftkv.raft.core.AppliedRules.assertNotApplied;
+import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.core.Effects.RefusedTransfer;
@@ -60,7 +62,7 @@ class LeadershipTransferTest {
         }
         cluster.transfer(1, 2);
         assertThat(cluster.server(1).isHandingOver()).isTrue();
-        assertThat(cluster.rules()).doesNotContain(Rule.TIMEOUT_NOW);
+        assertNotApplied(cluster.rules(), Rule.TIMEOUT_NOW);
         cluster.heal();
         cluster.advance(Duration.ofMillis(100), 1);
         assertThat(cluster.server(2).isLeader()).isTrue();
@@ -148,8 +150,8 @@ class LeadershipTransferTest {
         leader.acknowledge(2, 1);
         leader.propose();
         var order = new TimeoutNow(1, 2, 1);
-        assertThat(leader.give(new Input.TransferRequested(2)).messages()).doesNotContain(order);
-        assertThat(leader.acknowledge(2, 2).messages()).contains(order);
+        assertThat(sent(leader.give(new Input.TransferRequested(2)))).doesNotContain(order);
+        assertThat(sent(leader.acknowledge(2, 2))).contains(order);
     }
 
     @Test
@@ -251,6 +253,23 @@ class LeadershipTransferTest {
         cluster.heal();
         cluster.give(2, new Input.MessageReceived(new TimeoutNow(1, 2, 1)));
         cluster.settle();
+        assertThat(cluster.server(2).isLeader()).isTrue();
+    }
+
+    @Test
+    void candidateGoesOnWithItsElectionWhenItIsToldToTakeOver() {
+        Solo server = Solo.started(3, PersistentState.EMPTY);
+        server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2));
+        assertThat(sent(server.receive(new TimeoutNow(2, 1, 1)))).isEmpty();
+        assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
+        assertThat(server.raft().isHandingOver()).isFalse();
+    }
+
+    @Test
+    void lowestIdIsChosenAmongServersThatAreEquallyFar() {
+        var cluster = Cluster.of(3);
+        cluster.elect(1);
+        cluster.transfer(1, 0);
         assertThat(cluster.server(2).isLeader()).isTrue();
     }
 

@@ -73,6 +73,13 @@ class LeaseReadTest {
         assertApplied(cluster.rules(), Rule.READ_ROUND);
     }
 
+    @Test
+    void heartbeatsBeginNoRoundsWithoutLeases() {
+        assertThat(Solo.sent(Solo.leader().pass(HEARTBEAT)))
+                .extracting(message -> ((AppendEntries) message).round())
+                .containsExactly(0L, 0L);
+    }
+
     // Its end.
 
     @Test
@@ -105,6 +112,12 @@ class LeaseReadTest {
     }
 
     @Test
+    void driftMayBeFromNoneToAHalf() {
+        assertThat(new ReadPolicy.Lease(0).maxClockDrift()).isZero();
+        assertThat(new ReadPolicy.Lease(0.5).maxClockDrift()).isEqualTo(0.5);
+    }
+
+    @Test
     void driftThatNoClockHasIsRefused() {
         for (double drift : new double[] {-0.01, 0.51, Double.NaN}) {
             assertThatThrownBy(() -> new ReadPolicy.Lease(drift))
@@ -113,6 +126,7 @@ class LeaseReadTest {
         }
     }
 
+    @Safety
     @Test
     void minorityGivesNoLease() {
         var cluster = withLeases(5);
@@ -123,6 +137,7 @@ class LeaseReadTest {
         assertThat(cluster.grantedReads(1)).isEmpty();
     }
 
+    @Safety
     @Test
     void newLeaderUsesNoLeaseBeforeItHasCommittedInItsTerm() { // readindex-before-own-commit
         var cluster = withLease();
@@ -135,6 +150,7 @@ class LeaseReadTest {
         assertThat(cluster.grantedReads(2)).isEmpty();
     }
 
+    @Safety
     @Test
     void leaderThatHasEverToldAnotherToTakeOverReliesOnNoLease() { // the order may be followed at any time
         var cluster = withLease();
@@ -166,6 +182,7 @@ class LeaseReadTest {
         assertThat(cluster.grantedReads(1)).hasSizeGreaterThan(10);
     }
 
+    @Safety
     @Test
     void followerProtectsTheLeaderThatItHasForgottenInACrash() {
         var cluster = withLease();
@@ -196,6 +213,7 @@ class LeaseReadTest {
         assertThat(cluster.server(2).votedFor()).isEqualTo(3);
     }
 
+    @Safety
     @Test
     void followerKeepsItsPromiseToProtectTheLeaderWhenItLearnsOfAHigherTerm() {
         var cluster = withLease();

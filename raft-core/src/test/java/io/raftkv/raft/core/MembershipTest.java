@@ -146,6 +146,7 @@ class MembershipTest {
 
     // What is refused.
 
+    @Safety
     @Test
     void oneChangeAtATime() {
         var cluster = Cluster.of(3);
@@ -155,6 +156,7 @@ class MembershipTest {
         assertRefused(cluster, 1, Refusal.CHANGE_IN_PROGRESS, MembershipChange.of(new Step.Remove(2)));
     }
 
+    @Safety
     @Test
     void newLeaderChangesNothingBeforeItHasCommittedInItsTerm() { // single-server-change
         var cluster = Cluster.of(3);
@@ -208,6 +210,39 @@ class MembershipTest {
         assertRefused(cluster, 1, Refusal.LEARNER_NOT_READY, promotion);
         cluster.change(1, promotion.forced());
         assertThat(cluster.server(1).configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void learnerThatHasCaughtUpCountsAsSuchForOneElectionTimeout() { // D 4.2.1
+        var catchUp = new CatchUp(5, 0);
+        catchUp.observe(5, 6, 10, 1000);
+        assertThat(catchUp.isCaughtUp(1009, 1000)).isTrue();
+        assertThat(catchUp.isCaughtUp(1010, 1000)).isFalse();
+    }
+
+    @Test
+    void anotherChangeDoesNotUndoALearnersProgress() {
+        var cluster = withSilentLearnerThatHasCaughtUp();
+        cluster.change(1, new Step.Move(3, "elsewhere:1"));
+        cluster.change(1, new Step.Promote(4));
+        assertThat(cluster.server(1).configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void learnerThatIsRemovedAndAddedAgainMustCatchUpAgain() {
+        var cluster = withSilentLearnerThatHasCaughtUp();
+        cluster.change(1, new Step.Remove(4));
+        cluster.change(1, new Step.AddLearner(4, "4"));
+        assertRefused(cluster, 1, Refusal.LEARNER_NOT_READY, MembershipChange.of(new Step.Promote(4)));
+    }
+
+    private static Cluster withSilentLearnerThatHasCaughtUp() {
+        var cluster = Cluster.of(3);
+        cluster.startNewServers(4);
+        cluster.elect(1);
+        cluster.change(1, new Step.AddLearner(4, "4"));
+        cluster.isolate(4L);
+        return cluster;
     }
 
     @Test

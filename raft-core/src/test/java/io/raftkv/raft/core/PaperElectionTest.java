@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -37,7 +38,7 @@ class PaperElectionTest {
     @Test
     void candidateAsksAllOthersAndTellsThemWhereItsLogEnds() { // P 5.2, 5.4.1
         var last = new LogPosition(3, 2);
-        assertThat(withThreeEntriesOfTerm2().pass(LONGEST_TIMEOUT).messagesWhenDurable())
+        assertThat(sent(withThreeEntriesOfTerm2().pass(LONGEST_TIMEOUT)))
                 .contains(
                         new RequestVote(1, 2, 3, last, RequestVote.Reason.ELECTION_TIMEOUT),
                         new RequestVote(1, 3, 3, last, RequestVote.Reason.ELECTION_TIMEOUT));
@@ -69,6 +70,7 @@ class PaperElectionTest {
         assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
     }
 
+    @Safety
     @Test
     void deniedVoteDoesNotCount() { // P 5.2
         Solo server = candidate(3);
@@ -76,6 +78,7 @@ class PaperElectionTest {
         assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
     }
 
+    @Safety
     @Test
     void voteThatArrivesTwiceCountsOnce() { // P 5.2
         Solo server = candidate(5);
@@ -91,11 +94,13 @@ class PaperElectionTest {
         assertThat(grants(voter, 3, LogPosition.ORIGIN)).isFalse();
     }
 
+    @Safety
     @Test
     void serverDeniesItsVoteToACandidateWhoseLogIsBehind() { // P 5.4.1
         assertThat(grants(withThreeEntriesOfTerm2(), 2, new LogPosition(2, 2))).isFalse();
     }
 
+    @Safety
     @Test
     void longerLogIsBehindIfItEndsInAnEarlierTerm() { // P 5.4.1
         assertThat(grants(withThreeEntriesOfTerm2(), 2, new LogPosition(9, 1))).isFalse();
@@ -107,14 +112,31 @@ class PaperElectionTest {
     }
 
     @Test
+    void serverAnswersACandidateThatItDeniesItsVote() { // P Figure 2, RequestVote
+        var request = new RequestVote(2, 1, 5, LogPosition.ORIGIN, RequestVote.Reason.ELECTION_TIMEOUT);
+        assertThat(sent(withThreeEntriesOfTerm2().receive(request))).containsExactly(request.denied(5));
+    }
+
+    @Test
+    void candidateThatDeniesARivalItsVoteStaysACandidate() { // P 5.2
+        Solo server = candidate(3);
+        server.receive(new RequestVote(2, 1, 1, LogPosition.ORIGIN, RequestVote.Reason.ELECTION_TIMEOUT));
+        assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
+    }
+
+    @Test
     void grantingAVoteResetsTheElectionTimerAndDenyingOneDoesNot() { // P Figure 2, followers
         Solo voter = withThreeEntriesOfTerm2();
         grants(voter, 2, LogPosition.ORIGIN); // brings the new term
         long deadline = voter.raft().nextDeadline();
         grants(voter, 2, LogPosition.ORIGIN);
-        assertThat(voter.raft().nextDeadline()).isEqualTo(deadline);
+        assertThat(voter.raft().nextDeadline())
+                .withFailMessage("the server resets its election timer when it denies a vote")
+                .isEqualTo(deadline);
         grants(voter, 3, new LogPosition(3, 2));
-        assertThat(voter.raft().nextDeadline()).isNotEqualTo(deadline);
+        assertThat(voter.raft().nextDeadline())
+                .withFailMessage("the server keeps its election timer running when it grants a vote")
+                .isNotEqualTo(deadline);
     }
 
     @Test
@@ -130,7 +152,7 @@ class PaperElectionTest {
     /** A candidate of term 1 whose vote for itself is on its disk. */
     private static Solo candidate(int size) {
         Solo server = Solo.started(size, PersistentState.EMPTY);
-        server.pass(LONGEST_TIMEOUT).messagesWhenDurable().stream()
+        sent(server.pass(LONGEST_TIMEOUT)).stream()
                 .filter(message -> message.to() == 1)
                 .forEach(server::receive);
         return server;
@@ -143,6 +165,6 @@ class PaperElectionTest {
 
     private static boolean grants(Solo voter, long candidate, LogPosition lastLog) {
         var request = new RequestVote(candidate, 1, 5, lastLog, RequestVote.Reason.ELECTION_TIMEOUT);
-        return voter.receive(request).messagesWhenDurable().contains(request.granted());
+        return sent(voter.receive(request)).contains(request.granted());
     }
 }

@@ -49,7 +49,9 @@ class PriorityTest {
         server.receive(new RequestVote(3, 1, 5, LogPosition.ORIGIN, RequestVote.Reason.ELECTION_TIMEOUT));
 
         assertThat(server.raft().currentTerm()).isEqualTo(5);
-        assertThat(server.raft().nextDeadline()).isEqualTo(deadline);
+        assertThat(server.raft().nextDeadline())
+                .withFailMessage("the server resets its election timer for a candidate that does not get its vote")
+                .isEqualTo(deadline);
     }
 
     private static Cluster lowPriorityServer3() {

@@ -31,6 +31,7 @@ class ReadIndexTest {
         assertThat(cluster.refusals(1)).containsExactly(new Effects.Refused.ReadRefused(7, Refusal.NOT_LEADER));
     }
 
+    @Safety
     @Test
     void newLeaderServesNothingBeforeItHasCommittedInItsTerm() { // readindex-before-own-commit
         var cluster = Cluster.of(3);
@@ -75,6 +76,17 @@ class ReadIndexTest {
                 .extracting(Effects.GrantedRead::readId)
                 .containsExactly(1L, 2L, 3L);
         assertThat(cluster.delivered(AppendEntries.class)).hasSize(4); // and round 2, for reads 2 and 3
+    }
+
+    @Test
+    void nextRoundBeginsWithTheAnswerThatEndsTheLastOne() { // D 6.4
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        leader.give(new Input.ReadRequested(1));
+        leader.give(new Input.ReadRequested(2));
+        assertThat(Solo.sent(leader.receive(new AppendEntriesResponse.Accepted(2, 1, 1, 1, 1))))
+                .extracting(message -> ((AppendEntries) message).round())
+                .containsExactly(2L, 2L);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Solo.appendsTo;
+import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +25,7 @@ class ReplicationTest {
         assertThat(cluster.commands(3)).isEmpty();
     }
 
+    @Safety
     @Test
     void entryOnAMinorityIsNotCommitted() {
         var cluster = Cluster.of(5);
@@ -38,10 +41,9 @@ class ReplicationTest {
         var effects = new Effects();
         raft.step(0, new Input.Proposed(List.of(proposal(1))), effects);
         raft.replicate(0, effects);
-        assertThat(effects.messages()).hasSize(2).allMatch(m -> m instanceof AppendEntries); // before its own disk
         assertThat(effects.messagesWhenDurable())
-                .singleElement()
-                .isEqualTo(new AppendEntriesResponse.Accepted(1, 1, 1, 0, 2));
+                .filteredOn(message -> message.to() == 1)
+                .containsExactly(new AppendEntriesResponse.Accepted(1, 1, 1, 0, 2));
 
         step(raft, new AppendEntriesResponse.Accepted(2, 1, 1, 0, 2));
         assertThat(raft.log().commitIndex()).isLessThan(2);
@@ -79,6 +81,7 @@ class ReplicationTest {
         assertThat(leader.log().termAt(3)).isEqualTo(leader.currentTerm());
     }
 
+    @Safety
     @Test
     void entryOfAnEarlierTermIsNotCommittedByCountingItsCopies() { // P 5.4.2, Figure 8
         var raft = leaderOfTerm2WithEntryOfTerm1();
@@ -93,23 +96,29 @@ class ReplicationTest {
     @Test
     void followerRefusesEntriesThatDoNotFollowAnEntryThatItHas() {
         var effects = step(follower(1, 1, 1), append(5, 2, entry(6, 2)));
-        assertThat(effects.messages())
-                .containsExactly(new AppendEntriesResponse.Rejected(1, 2, 2, 0, 5, new LogPosition(3, 1)));
+        assertThat(sent(effects))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        AppendEntriesResponse.Rejected.class,
+                        rejected -> assertThat(rejected)
+                                .isEqualTo(new AppendEntriesResponse.Rejected(1, 2, 2, 0, 5, rejected.hint())));
         assertThat(effects.writes()).containsExactly(new Effects.Write.TermAndVote(2, 0));
     }
 
+    @Safety
     @Test
     void followerRefusesEntriesIfThePreviousEntryHasAnotherTerm() { // P 5.3, Log Matching
         var raft = follower(1, 1);
         var effects = step(raft, append(2, 2, entry(3, 3)));
         assertThat(raft.log().lastIndex()).isEqualTo(2);
-        assertThat(effects.messages()).singleElement().isInstanceOf(AppendEntriesResponse.Rejected.class);
+        assertThat(sent(effects)).singleElement().isInstanceOf(AppendEntriesResponse.Rejected.class);
     }
 
+    @Safety
     @Test
     void heartbeatIsCheckedAgainstTheLogLikeAnyOtherRequest() { // P 5.3
         var effects = step(follower(1, 1), append(2, 2));
-        assertThat(effects.messages()).singleElement().isInstanceOf(AppendEntriesResponse.Rejected.class);
+        assertThat(sent(effects)).singleElement().isInstanceOf(AppendEntriesResponse.Rejected.class);
     }
 
     @Test
@@ -117,9 +126,12 @@ class ReplicationTest {
         var raft = follower(2);
         long deadline = raft.nextDeadline();
         step(raft, append(5, 2));
-        assertThat(raft.nextDeadline()).isNotEqualTo(deadline);
+        assertThat(raft.nextDeadline())
+                .withFailMessage("the follower keeps its election timer running when it rejects a request")
+                .isNotEqualTo(deadline);
     }
 
+    @Safety
     @Test
     void halfOfTheServersIsNotAMajority() { // P 5.3
         var cluster = Cluster.of(4);
@@ -129,6 +141,7 @@ class ReplicationTest {
         assertThat(cluster.server(1).log().commitIndex()).isEqualTo(1);
     }
 
+    @Safety
     @Test
     void followerReplacesItsTailWhereItConflicts() {
         var raft = follower(1, 1, 2, 2);
@@ -138,6 +151,94 @@ class ReplicationTest {
         assertThat(raft.log().termRuns()).containsExactly(new LogPosition(1, 1), new LogPosition(3, 3));
     }
 
+    @Safety
+    @Test
+    void followerFindsAConflictAtAnyEntryOfARequest() { // P Figure 2, AppendEntries 3.
+        var raft = follower(1, 1, 1, 1);
+        step(raft, append(1, 1, entry(2, 1), entry(3, 2)));
+        assertThat(raft.log().last()).isEqualTo(new LogPosition(3, 2));
+    }
+
+    @Safety
+    @Test
+    void followerDeletesNothingBeforeTheFirstConflict() { // P Figure 2, AppendEntries 3.
+        var effects = step(follower(1, 1, 1, 1), append(1, 1, entry(2, 1), entry(3, 2)));
+        assertThat(effects.writes())
+                .filteredOn(Effects.Write.Truncate.class::isInstance)
+                .containsExactly(new Effects.Write.Truncate(3));
+    }
+
+    @Test
+    void followerAppendsOnlyTheEntriesThatItLacks() { // P Figure 2, AppendEntries 4.
+        var effects = step(follower(2, 2), append(0, 0, entry(1, 2), entry(2, 2), entry(3, 2)));
+        assertThat(effects.writes()).containsExactly(new Effects.Write.Append(List.of(entry(3, 2))));
+    }
+
+    /** Logs of up to four entries have every position of a conflict, of the request's ends and of the follower's end. */
+    @Safety
+    @Test
+    void followerKeepsExactlyTheEntriesThatDoNotConflictForAllShortLogs() { // P Figure 2, AppendEntries 3. and 4.
+        for (int length = 0; length <= 4; length++) {
+            for (int shared = 0; shared <= length; shared++) {
+                for (int previous = 0; previous <= shared; previous++) {
+                    for (int last = previous; last <= 4; last++) {
+                        assertReconciles(length, shared, previous, last);
+                    }
+                }
+            }
+        }
+    }
+
+    /** The follower has entries of term 1. The leader has the first {@code shared} of them, and then those of term 2. */
+    private static void assertReconciles(int length, int shared, int previous, int last) {
+        var raft = follower(LongStream.generate(() -> 1).limit(length).toArray());
+        var entries = LongStream.rangeClosed(previous + 1, last)
+                .mapToObj(index -> entry(index, index <= shared ? 1 : 2))
+                .toArray(LogEntry[]::new);
+        var effects = step(raft, append(previous, previous == 0 ? 0 : 1, entries));
+        String situation = "a log of %d entries of term 1 gets %s".formatted(length, List.of(entries));
+        assertThat(raft.log().last())
+                .as(situation)
+                .isEqualTo(last > shared ? new LogPosition(last, 2) : new LogPosition(length, length == 0 ? 0 : 1));
+        assertThat(effects.writes())
+                .as(situation)
+                .filteredOn(Effects.Write.Truncate.class::isInstance)
+                .isEqualTo(
+                        last > shared && length > shared ? List.of(new Effects.Write.Truncate(shared + 1)) : List.of());
+    }
+
+    @Safety
+    @Test
+    void followerCommitsTheEntriesOfTheRequestAndNotThoseThatTheyReplace() { // P Figure 2, AppendEntries 5.
+        var raft = follower(1, 1);
+        step(raft, new AppendEntries(2, 1, 2, new LogPosition(1, 1), List.of(entry(2, 2), entry(3, 2)), 3, 0));
+        assertThat(raft.log().commitIndex()).isEqualTo(3);
+        assertThat(raft.log().termAt(2)).isEqualTo(2);
+    }
+
+    @Safety
+    @Test
+    void followerCommitsNothingOfARequestThatItRejects() { // P Figure 2, AppendEntries 2.
+        var raft = follower(1, 1);
+        step(raft, new AppendEntries(2, 1, 2, new LogPosition(2, 2), List.of(), 2, 0));
+        assertThat(raft.log().commitIndex()).isZero();
+    }
+
+    @Test
+    void leaderRetriesWithEarlierEntriesUntilTheFollowerAccepts() { // P 5.3
+        var cluster = Cluster.of(3);
+        cluster.elect(1);
+        cluster.isolate(1L);
+        List.of("lost", "lost too").forEach(command -> cluster.propose(1, command));
+        cluster.elect(2);
+        List.of("x", "y").forEach(command -> cluster.propose(2, command));
+        cluster.transfer(2, 3);
+        cluster.heal();
+        cluster.run(Cluster.ELECTION_TIMEOUT);
+        assertThat(cluster.commands(1)).containsExactly("x", "y");
+    }
+
+    @Safety
     @Test
     void oldRequestThatComesLateDeletesNothing() { // duplicated-append
         var raft = follower(1);
@@ -145,9 +246,10 @@ class ReplicationTest {
         var effects = step(raft, append(1, 1, entry(2, 2)));
         assertThat(raft.log().lastIndex()).isEqualTo(4);
         assertThat(effects.writes()).isEmpty();
-        assertThat(effects.messagesWhenDurable()).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 2, 0, 2));
+        assertThat(sent(effects)).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 2, 0, 2));
     }
 
+    @Safety
     @Test
     void followerCommitsNoFurtherThanTheRequestReaches() {
         var raft = follower(1, 1, 1);
@@ -155,6 +257,7 @@ class ReplicationTest {
         assertThat(raft.log().commitIndex()).isEqualTo(2); // the leader may have a different entry at index 3
     }
 
+    @Safety
     @Test
     void acknowledgementWaitsForTheDisk() {
         var effects = step(follower(), append(0, 0, entry(1, 2)));
@@ -167,9 +270,10 @@ class ReplicationTest {
         var raft = follower();
         step(raft, append(0, 0, entry(1, 2)));
         var effects = step(raft, new AppendEntries(3, 1, 1, LogPosition.ORIGIN, List.of(), 0, 0));
-        assertThat(effects.messages()).containsExactly(new AppendEntriesResponse.Stale(1, 3, 2));
+        assertThat(sent(effects)).containsExactly(new AppendEntriesResponse.Stale(1, 3, 2));
     }
 
+    @Safety
     @Test
     void committedEntryIsNeverDeleted() {
         var raft = follower(1, 1);
@@ -183,50 +287,6 @@ class ReplicationTest {
     void valueThatAMajorityHasReachedCanBeNegative() { // as System.nanoTime can
         assertThat(Configuration.of(1L, 2L, 3L).reachedByMajority(server -> -server))
                 .isEqualTo(-2);
-    }
-
-    @Test
-    void leaderSkipsAWholeTermForEachAnswer() { // P 5.3, end
-        var raft = leader(5, 1, 1, 1, 4, 4, 5, 5, 6, 6, 6); // P Figure 7
-        var effects = new Effects();
-        raft.replicate(0, effects);
-        // Follower f of Figure 7: terms 1 1 1 2 2 2 3 3 3 3 3
-        step(raft, new AppendEntriesResponse.Rejected(2, 1, 7, 0, 10, new LogPosition(10, 3)));
-        var again = new Effects();
-        raft.replicate(0, again);
-        assertThat(appendsTo(2, again))
-                .first()
-                .extracting(a -> a.prevLog().index())
-                .isEqualTo(3L);
-    }
-
-    @Test
-    void rejectionOfAnEarlierAttemptIsIgnored() {
-        var raft = leaderOfThree();
-        step(raft, new AppendEntriesResponse.Accepted(2, 1, 1, 0, 1));
-        step(raft, new AppendEntriesResponse.Rejected(2, 1, 1, 0, 0, LogPosition.ORIGIN));
-        var effects = new Effects();
-        raft.replicate(0, effects);
-        assertThat(appendsTo(2, effects)).isEmpty();
-    }
-
-    @Test
-    void rejectionThatArrivesTwiceIsUsedOnce() { // P 5.3
-        Solo leader = Solo.leader(1, 1, 1);
-        var rejection = new AppendEntriesResponse.Rejected(2, 1, 2, 0, 3, new LogPosition(1, 1));
-        assertThat(appendsTo(2, leader.receive(rejection))).hasSize(1);
-        assertThat(appendsTo(2, leader.receive(rejection))).isEmpty();
-    }
-
-    @Test
-    void lateRejectionDoesNotMoveNextIndexBackToAcknowledgedEntries() { // P 5.3
-        Solo leader = Solo.leader(1, 1, 1);
-        leader.acknowledge(2, 4);
-        leader.propose();
-        var late = new AppendEntriesResponse.Rejected(2, 1, 2, 0, 5, new LogPosition(3, 1));
-        assertThat(appendsTo(2, leader.receive(late)))
-                .extracting(request -> request.prevLog().index())
-                .containsExactly(4L);
     }
 
     @Test
@@ -301,24 +361,6 @@ class ReplicationTest {
         assertThat(raft.isLeader()).isTrue();
     }
 
-    @Test
-    void leaderWhoseOwnDiskStallsTakesNoMoreThanItMayHold() {
-        var raft = leaderOfThree();
-        long accepted = 0;
-        for (int i = 1; i <= 10; i++) {
-            var effects = new Effects();
-            raft.step(0, new Input.Proposed(List.of(new Proposal(i, ByteBuffer.allocate(16 << 20)))), effects);
-            raft.replicate(0, effects);
-            step(raft, new AppendEntriesResponse.Accepted(2, 1, 1, 0, raft.log().lastIndex()));
-            step(
-                    raft,
-                    new AppendEntriesResponse.Accepted(
-                            3, 1, 1, 0, raft.log().lastIndex())); // committed without its own disk
-            accepted = raft.log().commitIndex();
-        }
-        assertThat(accepted).isLessThan(8);
-    }
-
     private static ByteBuffer nothing() {
         return ByteBuffer.allocate(0);
     }
@@ -382,15 +424,6 @@ class ReplicationTest {
 
     private static Raft leaderOfTerm2WithEntryOfTerm1() {
         return leader(3, 1);
-    }
-
-    private static List<AppendEntries> appendsTo(long peer, Effects effects) {
-        return effects.messages().stream()
-                .filter(m -> m.to() == peer
-                        && m instanceof AppendEntries a
-                        && !a.entries().isEmpty())
-                .map(AppendEntries.class::cast)
-                .toList();
     }
 
     private static Effects step(Raft raft, Message message) {

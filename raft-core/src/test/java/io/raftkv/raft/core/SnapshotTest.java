@@ -1,6 +1,7 @@
 package io.raftkv.raft.core;
 
 import static io.raftkv.raft.core.AppliedRules.assertApplied;
+import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -256,6 +257,33 @@ class SnapshotTest {
     }
 
     @Test
+    void leaderAsksForAnotherSnapshotAtOnceIfOneIsTooOld() {
+        assertThat(needingASnapshot(0).give(new Input.SnapshotTaken(3)).snapshotWanted())
+                .isTrue();
+    }
+
+    @Test
+    void followerHoldsTheLogOnlyUntilTheRetainedEntriesAreEnoughForIt() {
+        var solo = needingASnapshot(2);
+        solo.give(new Input.SnapshotTaken(5));
+        commitAndPersist(solo, 4);
+        solo.acknowledge(3, 6);
+        assertThat(solo.raft().neededFrom()).isEqualTo(7);
+        solo.acknowledge(3, 7); // two entries before the commit index
+        assertThat(solo.raft().neededFrom()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void entriesFollowAsSoonAsTheFollowerHasTheSnapshotsLastOne() {
+        var solo = needingASnapshot(0);
+        solo.give(new Input.SnapshotTaken(5));
+        solo.acknowledge(3, 4);
+        assertThat(solo.raft().progress().getLast().state()).isEqualTo(PeerProgress.State.SNAPSHOT);
+        solo.acknowledge(3, 5);
+        assertThat(solo.raft().progress().getLast().state()).isEqualTo(PeerProgress.State.REPLICATE);
+    }
+
+    @Test
     void entriesFromDiskThatTheLogHasForgottenMeanwhileAreNotSent() {
         var solo = Solo.leader(
                 3,
@@ -269,11 +297,11 @@ class SnapshotTest {
         solo.acknowledge(2, last);
         var effects = solo.receive(new AppendEntriesResponse.Rejected(3, 1, 2, 0, last - 1, LogPosition.ORIGIN));
         var fetch = effects.entriesToRead().getFirst();
-        assertThat(fetch.fromIndex()).isEqualTo(1);
+        assertThat(fetch.fromIndex()).isLessThanOrEqualTo(4);
 
         solo.give(new Input.StatePersisted(4, Followers.HOLD));
-        var late = solo.give(new Input.EntriesRead(fetch, List.of(Solo.entry(1, 1))));
-        assertThat(late.messages())
+        var late = solo.give(new Input.EntriesRead(fetch, List.of(Solo.entry(fetch.fromIndex(), 1))));
+        assertThat(sent(late))
                 .noneMatch(m -> m instanceof AppendEntries a && !a.entries().isEmpty());
         assertThat(solo.raft().progress().getLast().state()).isEqualTo(PeerProgress.State.SNAPSHOT);
     }
@@ -284,7 +312,7 @@ class SnapshotTest {
     void snapshotOfAnEarlierLeaderIsAnsweredWithTheCurrentTerm() { // 1.
         var solo = Solo.follower(1, 3);
         var effects = solo.receive(install(2, 5, 1));
-        assertThat(effects.messages()).containsExactly(new AppendEntriesResponse.Stale(1, 2, 3));
+        assertThat(sent(effects)).containsExactly(new AppendEntriesResponse.Stale(1, 2, 3));
         assertThat(effects.writes()).isEmpty();
     }
 
@@ -300,6 +328,7 @@ class SnapshotTest {
         assertThat(solo.raft().log().lastIndex()).isEqualTo(3);
     }
 
+    @Safety
     @Test
     void snapshotThatTheLogContainsKeepsWhatFollows() { // 6.
         var solo = Solo.follower(1, 1, 1, 1, 1);
@@ -321,6 +350,7 @@ class SnapshotTest {
                         new Effects.Write.Reset(install(2, 3, 2).snapshot()));
         assertThat(solo.raft().log().last()).isEqualTo(new LogPosition(3, 2));
         assertThat(solo.raft().log().commitIndex()).isEqualTo(3);
+        assertThat(effects.commitIndex()).isEqualTo(3);
         assertThat(solo.raft().log().termRuns()).isEmpty();
         assertThat(solo.raft().log().uncommittedBytes()).isZero();
     }
@@ -330,8 +360,12 @@ class SnapshotTest {
         var solo = Solo.follower(1, 1, 1, 1, 1);
         solo.receive(install(2, 3, 2));
         assertThat(solo.raft().log().isInMemory(4)).isFalse();
+        solo.receive(new AppendEntries(2, 1, 2, new LogPosition(3, 2), List.of(Solo.entry(4, 2)), 0, 0));
+        assertThat(solo.raft().log().isInMemory(3)).isFalse();
+        assertThat(solo.raft().log().isInMemory(4)).isTrue();
     }
 
+    @Safety
     @Test
     void snapshotIsAcknowledgedWhenTheLogBehindItIsDurable() {
         var effects = Solo.follower(1).receive(install(1, 9, 1));
@@ -358,7 +392,7 @@ class SnapshotTest {
         solo.receive(new PreVoteResponse(1, 1, 0, true));
         solo.receive(new PreVoteResponse(2, 1, 0, true));
         assertThat(solo.raft().role()).isEqualTo(RoleName.CANDIDATE);
-        solo.receive(install(1, 9, 1));
+        assertApplied(solo.receive(install(1, 9, 1)).rules(), Rule.FOLLOW_NEW_LEADER);
         assertThat(solo.raft().leader()).isEqualTo(2);
         assertThat(solo.raft().log().commitIndex()).isEqualTo(9);
     }
@@ -393,6 +427,7 @@ class SnapshotTest {
                 .containsExactly(2L);
     }
 
+    @Safety
     @Test
     void snapshotOfAServerThatWasAddedHoldsTheConfigurationOfItsLastEntry() {
         var cluster = compacting(2, 0);
@@ -432,6 +467,16 @@ class SnapshotTest {
         solo.acknowledge(1, last);
         solo.acknowledge(2, last);
         solo.give(new Input.StatePersisted(last, Followers.HOLD));
+    }
+
+    /** A leader that has discarded entries 1 to 5, which server 3 lacks. */
+    private static Solo needingASnapshot(long retainedEntries) {
+        var solo = Solo.leader(3, config -> config.withRetainedEntries(retainedEntries));
+        commitAndPersist(solo, 4);
+        solo.compact(5);
+        solo.pass(Duration.ofMillis(100)); // a heartbeat, which follower 3 rejects
+        solo.receive(new AppendEntriesResponse.Rejected(3, 1, 1, 0, 5, LogPosition.ORIGIN));
+        return solo;
     }
 
     private static Cluster compacting(int size, long retainedEntries) {

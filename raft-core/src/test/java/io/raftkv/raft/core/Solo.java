@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Server 1 alone: the test plays the others, the disk and the clock. */
 final class Solo {
@@ -68,6 +69,21 @@ final class Solo {
         return new LogEntry(index, term, EntryType.COMMAND, 0, 0, ByteBuffer.allocate(0));
     }
 
+    /** All messages, whether they wait for the disk or not. */
+    static List<Message> sent(Effects effects) {
+        return Stream.concat(effects.messages().stream(), effects.messagesWhenDurable().stream())
+                .toList();
+    }
+
+    /** The requests with entries for a peer. */
+    static List<AppendEntries> appendsTo(long peer, Effects effects) {
+        return sent(effects).stream()
+                .filter(message -> message.to() == peer && message instanceof AppendEntries)
+                .map(AppendEntries.class::cast)
+                .filter(request -> !request.entries().isEmpty())
+                .toList();
+    }
+
     Raft raft() {
         return raft;
     }
@@ -85,6 +101,12 @@ final class Solo {
     /** The peer's log, and its disk, are the leader's up to {@code matchIndex}. */
     Effects acknowledge(long peer, long matchIndex) {
         return receive(new AppendEntriesResponse.Accepted(peer, 1, raft.currentTerm(), 0, matchIndex));
+    }
+
+    /** The leader's own disk and server 2 have its whole log. */
+    void commitAll() {
+        acknowledge(1, raft.log().lastIndex());
+        acknowledge(2, raft.log().lastIndex());
     }
 
     Effects propose() {

@@ -7,8 +7,12 @@ import io.raftkv.raft.exercise.course.Course;
 import io.raftkv.raft.exercise.course.Exercise;
 import io.raftkv.raft.exercise.course.Folder;
 import io.raftkv.raft.exercise.course.Unusable;
+import io.raftkv.raft.exercise.judge.CompiledCore;
+import io.raftkv.raft.exercise.judge.Explanation;
+import io.raftkv.raft.exercise.judge.Inquiry;
 import io.raftkv.raft.exercise.judge.Judge;
 import io.raftkv.raft.exercise.judge.Verdict;
+import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.storage.FileTrouble;
 import java.io.File;
 import java.io.IOException;
@@ -16,10 +20,13 @@ import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
@@ -35,6 +42,9 @@ public final class ExerciseCommand {
     private static final int PASSED = 0;
     private static final int NOT_PASSED = 1;
     private static final int UNUSABLE = 2;
+
+    private static final String FAILURE_PAGE = "failure.html";
+    private static final String HARM_PAGE = "harm.html";
 
     private static final String CURRENT = "the exercise (default: the one that you are in, or have edited last)";
 
@@ -159,15 +169,12 @@ public final class ExerciseCommand {
         Core core = folder.core();
         out.println("Checking " + folder.exercise().name());
         Verdict verdict = Judge.check(folder.exercise(), core, passed -> out.println("✓ " + passed));
-        VerdictText.inFull(verdict, folder).forEach(out::println);
-        Optional<String> page = verdict instanceof Verdict.Failed failed ? failed.page() : Optional.empty();
-        folder.removeResult("failure.html"); // an open tab must not show the failure of earlier code after a reload
-        if (page.isPresent()) {
-            String link = folder.writeResult("failure.html", page.get()).toUri().toString();
-            out.println("Step through it beside your code: " + link);
-            if (!staysClosed) {
-                open(link);
-            }
+        VerdictText.of(verdict, folder).forEach(out::println);
+        // An open tab must not show the failure of earlier code after a reload.
+        folder.removeResult(FAILURE_PAGE);
+        folder.removeResult(HARM_PAGE);
+        if (verdict instanceof Verdict.Failed failed) {
+            explain(failed.inquiry(), folder, staysClosed);
         }
         if (!(verdict instanceof Verdict.Passed)) {
             return NOT_PASSED;
@@ -182,6 +189,97 @@ public final class ExerciseCommand {
                         + dir)
                 .orElse("That was the last exercise."));
         return PASSED;
+    }
+
+    private void explain(Inquiry inquiry, Folder folder, boolean staysClosed) throws IOException {
+        Explanation explanation = inquiry.explain();
+        VerdictText.of(explanation, folder).forEach(out::println);
+        if (explanation.page().isPresent()) {
+            String link = folder.writeResult(FAILURE_PAGE, explanation.page().get())
+                    .toUri()
+                    .toString();
+            out.println("Step through it beside your code: " + link);
+            if (!staysClosed) {
+                ExplorerPage.open(link);
+            }
+        }
+        Optional<Inquiry.Harm> harm = inquiry.harm();
+        if (harm.isPresent()) {
+            VerdictText.of(harm.get(), folder).forEach(out::println);
+            out.println("Watch it in a whole cluster with your code: "
+                    + folder.writeResult(HARM_PAGE, harm.get().page()).toUri());
+        }
+    }
+
+    @Command(name = "play", description = "Opens the explorer with your core, until you press Ctrl-C.")
+    void play(
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = CURRENT) @Nullable String name,
+            @Option(names = "--no-open", description = "only print the link, and start no browser") boolean staysClosed)
+            throws IOException, InterruptedException {
+        try (var server = new PlayServer(workspace().started(name))) {
+            out.println("The explorer runs your core at " + server.address());
+            out.println("Reload the page after you have changed your code. Ctrl-C ends it.");
+            if (!staysClosed) {
+                ExplorerPage.open(server.address());
+            }
+            Thread.currentThread().join();
+        }
+    }
+
+    /** Makes unknown options arguments, because they belong to another program. */
+    static final class PassesOptionsOn implements IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec command) {
+            command.parser().unmatchedOptionsArePositionalParams(true);
+            return command;
+        }
+    }
+
+    @Command(
+            name = "cluster",
+            modelTransformer = PassesOptionsOn.class,
+            description = "Runs three real servers on your core. Other arguments are those of kv-server/bin/cluster,"
+                    + " such as 'isolate leader' in a second terminal.")
+    int cluster(@Parameters(paramLabel = "ARGUMENT") @Nullable List<String> given) throws IOException {
+        List<String> arguments = Objects.requireNonNullElse(given, List.of());
+        Folder folder = workspace().started(null);
+        var launch = new Launch(home, folder);
+        return Launch.startsCluster(arguments)
+                ? withOwnCore(folder, (core, compiled) -> launch.cluster(arguments, core, compiled))
+                : Launch.run(launch.cluster(arguments));
+    }
+
+    @Command(
+            name = "jepsen",
+            modelTransformer = PassesOptionsOn.class,
+            description = "Tests whole servers with your core under random faults, for a minute. Other arguments are"
+                    + " those of jepsen-lite/bin/jepsen-lite, or of its command 'run'.")
+    int jepsen(@Parameters(paramLabel = "ARGUMENT") @Nullable List<String> given) throws IOException {
+        List<String> arguments = Objects.requireNonNullElse(given, List.of());
+        Folder folder = workspace().started(null);
+        var launch = new Launch(home, folder);
+        return withOwnCore(folder, (core, compiled) -> launch.jepsen(arguments, core, compiled));
+    }
+
+    private interface Program {
+        ProcessBuilder with(Core core, CompiledCore compiled) throws IOException;
+    }
+
+    /** The core need not pass the check, but it must be complete. */
+    private int withOwnCore(Folder folder, Program program) throws IOException {
+        Core core = folder.core();
+        var compiled = CompiledCore.of(core);
+        Optional<Verdict> obstacle = compiled.errors().isEmpty()
+                ? core.unwritten().stream()
+                        .findFirst()
+                        .map(method -> new Verdict.Unwritten(method.type(), method.name(), method.from()))
+                : Optional.of(new Verdict.NotRunnable(compiled.errors()));
+        if (obstacle.isPresent()) {
+            VerdictText.of(obstacle.get(), folder).forEach(out::println);
+            return NOT_PASSED;
+        }
+        out.println("Using your core of " + folder.exercise().name());
+        return Launch.run(program.with(core, compiled));
     }
 
     @Command(name = "hint", description = "Prints one more hint each time.")
@@ -230,7 +328,7 @@ public final class ExerciseCommand {
             try {
                 Core core = Workspace.at(student).started(name).core();
                 Verdict verdict = Judge.check(exercise, core, passed -> {});
-                line = verdict instanceof Verdict.Passed ? "passed\t" : "failed\t" + VerdictText.inShort(verdict);
+                line = (verdict instanceof Verdict.Passed ? "passed\t" : "failed\t") + VerdictText.inShort(verdict);
             } catch (Unusable | IOException trouble) {
                 line = "missing\t" + reason(trouble);
             }
@@ -259,27 +357,5 @@ public final class ExerciseCommand {
             return Workspace.at(directory);
         }
         return ofScript == null ? Workspace.nearby() : Workspace.at(Path.of(ofScript));
-    }
-
-    /** Only for a user at a terminal. The script selects the JDK's own console, which is null without one. */
-    @SuppressWarnings("SystemConsoleNull")
-    private static void open(String link) {
-        String system = System.getProperty("os.name", "");
-        var openers = system.startsWith("Mac")
-                ? List.of("open")
-                : system.startsWith("Windows") ? List.of("explorer.exe") : List.of("wslview", "xdg-open");
-        for (String opener : openers) {
-            try {
-                if (System.console() != null) {
-                    new ProcessBuilder(opener, link)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .redirectErrorStream(true)
-                            .start();
-                }
-                return;
-            } catch (IOException notInstalled) {
-                // Try the next one. The link is printed in any case
-            }
-        }
     }
 }

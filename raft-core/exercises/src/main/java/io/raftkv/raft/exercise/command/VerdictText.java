@@ -1,12 +1,19 @@
 package io.raftkv.raft.exercise.command;
 
+import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Folder;
+import io.raftkv.raft.exercise.judge.Explanation;
+import io.raftkv.raft.exercise.judge.Explanation.WrongStep;
+import io.raftkv.raft.exercise.judge.Inquiry;
 import io.raftkv.raft.exercise.judge.Verdict;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A verdict in words, for a terminal. */
 final class VerdictText {
+
+    private static final String SLOWER = "correct but slower";
 
     private static final int WIDTH = 108;
     private static final int MAX_ERRORS = 10;
@@ -22,35 +29,65 @@ final class VerdictText {
     }
 
     /** One line without tabs. */
-    static String inShort(Verdict verdict) {
+    static String inShort(Verdict verdict) throws IOException {
         return oneLine(
                 switch (verdict) {
-                    case Verdict.Passed ignored -> "";
+                    case Verdict.Passed(var costs) -> costs.isEmpty() ? "" : SLOWER + ": " + String.join("; ", costs);
                     case Verdict.NotRunnable(var errors) -> errors.getFirst();
-                    case Verdict.Unwritten unwritten ->
-                        unwritten.type() + "." + unwritten.method() + " is not written yet";
-                    case Verdict.Failed failed ->
-                        failed.promise()
-                                + failed.wrongStep()
-                                        .map(step -> "; rule: " + step.rule())
-                                        .orElse("");
+                    case Verdict.Unwritten unwritten -> textOf(unwritten);
+                    case Verdict.Failed failed -> {
+                        String rule = failed.inquiry().explain().rule();
+                        yield failed.kind().text() + ": " + failed.promise()
+                                + (rule.isEmpty() ? "" : "; rule: " + rule);
+                    }
                 });
     }
 
-    /** Everything that the student needs to find the mistake. */
-    static List<String> inFull(Verdict verdict, Folder folder) {
+    private static String textOf(Verdict.Unwritten unwritten) {
+        return unwritten.type() + "." + unwritten.method() + " is not written yet";
+    }
+
+    /** A verdict without its explanation. */
+    static List<String> of(Verdict verdict, Folder folder) {
         var text = new VerdictText(folder);
         switch (verdict) {
-            case Verdict.Passed ignored ->
-                text.lines.add("Passed: " + folder.exercise().title());
+            case Verdict.Passed(var costs) -> {
+                text.lines.add("Passed" + (costs.isEmpty() ? "" : ", " + SLOWER) + ": "
+                        + folder.exercise().title());
+                costs.forEach(cost -> text.add("Cost", cost));
+            }
             case Verdict.NotRunnable(var errors) -> text.addErrors(errors);
             case Verdict.Unwritten unwritten -> {
-                text.lines.add("✗ " + inShort(verdict) + ". Write it next:");
+                text.lines.add("✗ " + textOf(unwritten) + ". Write it next:");
                 text.lines.add("  " + folder.sourceOf(unwritten.type()) + ":" + unwritten.line());
             }
-            case Verdict.Failed failed -> text.addFailure(failed);
+            case Verdict.Failed failed -> {
+                text.lines.add("✗ " + failed.kind().text() + ": it fails " + failed.where());
+                text.lines.add("");
+                text.add("Promised", failed.promise());
+                text.add("But", failed.what());
+            }
         }
-        return text.lines.stream().map(VerdictText::printable).toList();
+        return text.printableLines();
+    }
+
+    /** Everything else that the student needs to find the mistake. */
+    static List<String> of(Explanation explanation, Folder folder) {
+        var text = new VerdictText(folder);
+        text.addExplanation(explanation);
+        return text.printableLines();
+    }
+
+    /** What the mistake does to a cluster. */
+    static List<String> of(Inquiry.Harm harm, Folder folder) {
+        var text = new VerdictText(folder);
+        text.lines.add("");
+        text.add("Harm", harm.what());
+        return text.printableLines();
+    }
+
+    private List<String> printableLines() {
+        return lines.stream().map(VerdictText::printable).toList();
     }
 
     private void addErrors(List<String> errors) {
@@ -64,23 +101,24 @@ final class VerdictText {
         }
     }
 
-    private void addFailure(Verdict.Failed failed) {
-        lines.add("✗ " + failed.where());
-        lines.add("");
-        add("Promised", failed.promise());
-        add("But", failed.what());
-        addStory(failed.story());
-        failed.wrongStep().ifPresent(step -> {
-            add("Step " + failed.story().size(), "is where S" + step.server() + " first goes wrong.");
+    private void addExplanation(Explanation explanation) {
+        addStory(explanation.story());
+        explanation.wrongStep().ifPresent(step -> {
+            add("Step " + explanation.story().size(), "is where S" + step.server() + " first goes wrong.");
             step.difference().forEach(sentence -> add("", sentence));
-            add("Rule", step.rule());
-            String label = step.hasCause() ? "Look at" : "These ran";
-            for (var ran : step.hasCause() ? step.code().subList(0, 1) : step.code()) {
+        });
+        add("Rule", explanation.rule());
+        if (explanation.cause().isPresent()) {
+            Core.Method cause = explanation.cause().get();
+            lines.add(labelled("Look at", folder.sourceOf(cause.type()) + ":" + cause.from() + " " + cause.name()));
+        } else {
+            String label = "These ran";
+            for (var ran : explanation.wrongStep().map(WrongStep::code).orElse(List.of())) {
                 lines.add(labelled(label, folder.sourceOf(ran.type()) + ":" + ran.from() + " " + ran.method()));
                 label = "";
             }
-        });
-        List<String> printed = failed.printed().lines().toList();
+        }
+        List<String> printed = explanation.printed().lines().toList();
         if (!printed.isEmpty()) {
             lines.add("");
             lines.add("The last lines that your code printed in this run:");

@@ -24,7 +24,10 @@ import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The sources of the package {@code io.raftkv.raft.core}: the project's, or a student's. Immutable. */
+/**
+ * The sources of the package {@code io.raftkv.raft.core}, and of the client sessions: the project's, or a student's.
+ * Immutable.
+ */
 public final class Core {
 
     /**
@@ -58,7 +61,7 @@ public final class Core {
         }
     }
 
-    private static final Core PROJECT = new Core(Template.sourcesIn(Template.CORE));
+    private static final Core PROJECT = new Core(Template.sourcesIn(Template.MAIN));
 
     private final SortedMap<String, String> files;
     private final Map<String, List<Method>> parsed = new ConcurrentHashMap<>();
@@ -99,6 +102,12 @@ public final class Core {
                 .replaceAll("\\s+", " ")
                 .replaceAll("(.{1,108})( |$)", "        // $1\n");
         return withBody(method, "{\n" + comment + "        " + placeholder(task.name()) + "\n    }");
+    }
+
+    /** This core, with the project's sessions if it comes from a release that had none. */
+    Core withSessions() {
+        String type = "Sessions";
+        return files.containsKey(type) ? this : with(type, PROJECT.files.getOrDefault(type, ""));
     }
 
     /** This core, with another body for one of its methods. */
@@ -156,6 +165,15 @@ public final class Core {
         return methods(other.type()).stream()
                 .filter(method -> method.name().equals(other.name()) && method.parameters() == other.parameters())
                 .findFirst();
+    }
+
+    /** The methods that are still as an exercise has handed them out. */
+    public List<Method> unwritten() {
+        return files.keySet().stream()
+                .filter(type -> files.getOrDefault(type, "").contains("(\"write "))
+                .flatMap(type -> methods(type).stream())
+                .filter(Method::isUnwritten)
+                .toList();
     }
 
     /** Whether this core has another core's method, with the same body. */

@@ -9,7 +9,7 @@ import io.raftkv.raft.mistake.Replacement;
 import java.util.List;
 import java.util.Optional;
 
-/** All exercises, in the order of the paper. Their texts are in {@code tasks/NAME.md} among the resources. */
+/** All exercises. Their texts are in {@code tasks/NAME.md} among the resources. */
 public final class Course {
 
     // A search ends after a number of events, not after a time, so the verdict is the same on every machine.
@@ -23,6 +23,11 @@ public final class Course {
             List.of("PaperElectionTest", "ElectionTest"),
             List.of("first-election", "split-vote", "higher-term-wins", "the-log-restricts-votes"),
             List.of(TERMS),
+            false);
+    private static final Exam HIGHER_TERM = new Exam(
+            List.of("TermTest"),
+            List.of("higher-term-wins", "bug-check-quorum-higher-term"),
+            List.of(HEARTBEAT),
             false);
     private static final Exam LOG_MATCHING = new Exam(
             List.of("ReplicationTest"),
@@ -61,7 +66,13 @@ public final class Course {
             List.of(READ),
             true);
 
-    // The searches know nothing of snapshots, members and transfers; the random runs have all three.
+    // The searches know nothing of sessions, snapshots, members and transfers; the random runs have the last three.
+    private static final Exam RETRIES = new Exam(
+            List.of("SessionsTest", "ForwardingTest"),
+            List.of("duplicate-request-after-a-time-out"),
+            List.of(),
+            true,
+            List.of("duplicate-request-after-a-time-out"));
     private static final Exam SNAPSHOTS = new Exam(
             List.of("SnapshotTest"),
             List.of(
@@ -91,6 +102,7 @@ public final class Course {
     public static final List<Exercise> EXERCISES = List.of(
             write("elections", ELECTIONS),
             Exercise.of("bug-1", List.of(COMPARES_TERMS_ONLY), ELECTIONS),
+            write("higher-term", HIGHER_TERM),
             write("log-matching", LOG_MATCHING),
             find("bug-2", Mistakes.ACKNOWLEDGES_TOO_MUCH, LOG_MATCHING),
             write("commit-rule", COMMIT_RULE),
@@ -102,6 +114,7 @@ public final class Course {
             write("snapshots", SNAPSHOTS),
             write("reads", READS),
             find("bug-5", Mistakes.READ_JOINS_ROUND, READS),
+            write("retries", RETRIES),
             write("members", MEMBERS),
             write("leadership-transfer", TRANSFER));
 
@@ -127,6 +140,11 @@ public final class Course {
                 .orElseThrow(() -> new Unusable("there is no exercise '" + name + "'; choose one of "
                         + String.join(
                                 ", ", EXERCISES.stream().map(Exercise::name).toList())));
+    }
+
+    /** The methods to write in all exercises. */
+    public static List<Task> tasks() {
+        return EXERCISES.stream().flatMap(exercise -> exercise.tasks().stream()).toList();
     }
 
     /** The exercises before this one, the latest first. */

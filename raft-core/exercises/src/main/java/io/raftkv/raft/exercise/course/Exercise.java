@@ -2,6 +2,7 @@ package io.raftkv.raft.exercise.course;
 
 import io.raftkv.jepsen.explore.Search;
 import io.raftkv.raft.mistake.Replacement;
+import io.raftkv.raft.playback.ExplorerPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -34,8 +35,19 @@ public record Exercise(
      * @param scenarios names of scenarios
      * @param searches searches through all states that are deep enough for these rules
      * @param hasPreVote whether searches and random runs use pre-vote, which the student then knows
+     * @param harmScenarios those of the scenarios that fail only if a client is harmed
      */
-    public record Exam(List<String> tests, List<String> scenarios, List<Search> searches, boolean hasPreVote) {}
+    public record Exam(
+            List<String> tests,
+            List<String> scenarios,
+            List<Search> searches,
+            boolean hasPreVote,
+            List<String> harmScenarios) {
+
+        Exam(List<String> tests, List<String> scenarios, List<Search> searches, boolean hasPreVote) {
+            this(tests, scenarios, searches, hasPreVote, List.of());
+        }
+    }
 
     private static final Pattern TASK = Pattern.compile("(\\w+)\\.(\\w+) \\((.+)\\)\n+((?s:.*))");
 
@@ -75,11 +87,16 @@ public record Exercise(
      * @throws Unusable if {@code base} lacks one of the methods to write
      */
     public Core cutFrom(Core base) {
-        Core core = base;
+        Core core = base.withSessions();
         for (Task task : tasks) {
             core = core.without(task);
         }
         return core.with(bug);
+    }
+
+    /** A student's solution, for a page of the explorer. */
+    public ExplorerPage.Code codeOf(Core students) {
+        return new ExplorerPage.Code("your code, exercise " + name, students.files());
     }
 
     /** The project's methods that solve this exercise. */

@@ -14,6 +14,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A student's project for one exercise. It needs nothing but Maven, JUnit and AssertJ.
@@ -39,12 +40,16 @@ public record Folder(Path path, Exercise exercise) {
             | to | do |
             |---|---|
             | check your solution | `./exercise check` |
+            | play your code in the explorer | `./exercise play` |
+            | run it on three real servers | `./exercise cluster` |
+            | test it under faults | `./exercise jepsen` |
             | get a hint | `./exercise hint` |
             | see the project's solution | `./exercise solution` |
             | use a debugger | open `pom.xml` as a project in your IDE, and debug the test that the check names; time stands still at a breakpoint |
             | see values | print them to `System.out`; the check shows what the failing run has printed |
 
-            The calls of `fired(Rule...)` in the other methods only tell the explorer what to show. You need none.
+            The calls of `fired(Rule...)` in the other methods only tell the explorer and the live cluster which rule to
+            name. The check needs none; add them to see your own votes and commits explained there.
             """.formatted(Template.CORE);
 
     private static final String SCRIPT = """
@@ -92,7 +97,7 @@ public record Folder(Path path, Exercise exercise) {
             }
         }
         var files = new TreeMap<>(Template.FILES);
-        core.files().forEach((type, source) -> files.put(Template.CORE + type + ".java", source));
+        core.files().forEach((type, source) -> files.put(Template.pathOf(type), source));
         files.computeIfPresent("pom.xml", (name, pom) -> pom.replace("EXERCISE", "raft-" + exercise.name()));
         files.put("README.md", exercise.sheet() + HOW_TO_WORK);
         files.put(".gitignore", "target/\n");
@@ -137,19 +142,23 @@ public record Folder(Path path, Exercise exercise) {
 
     /** The source file of a class of the core. */
     public Path sourceOf(String type) {
-        return path.resolve(Template.CORE + type + ".java");
+        return path.resolve(Template.pathOf(type));
+    }
+
+    /** The absolute path of a file or directory below {@code target}. */
+    public Path resultPath(String name) {
+        return path.resolve("target").resolve(name).toAbsolutePath().normalize();
     }
 
     /** Writes a file below {@code target}, and returns its absolute path. */
     public Path writeResult(String name, String text) throws IOException {
-        return Files.writeString(Files.createDirectories(path.resolve("target")).resolve(name), text)
-                .toAbsolutePath()
-                .normalize();
+        Files.createDirectories(resultPath(name).getParent());
+        return Files.writeString(resultPath(name), text);
     }
 
     /** Removes a file below {@code target}, if it exists. */
     public void removeResult(String name) throws IOException {
-        Files.deleteIfExists(path.resolve("target").resolve(name));
+        Files.deleteIfExists(resultPath(name));
     }
 
     /** Counts a request for a hint. Returns how many hints the student may see now. */
@@ -165,7 +174,10 @@ public record Folder(Path path, Exercise exercise) {
     /** Without the copies that editors and file managers leave, whose names are not those of classes. */
     private List<Path> sources() throws IOException {
         try (var files = Files.list(path.resolve(Template.CORE))) {
-            return files.filter(file -> file.getFileName().toString().matches("([\\p{L}\\w$]+|package-info)\\.java"))
+            // A folder of an earlier release has no sessions.
+            return Stream.concat(
+                            files, Stream.of(path.resolve(Template.SESSIONS)).filter(Files::exists))
+                    .filter(file -> file.getFileName().toString().matches("([\\p{L}\\w$]+|package-info)\\.java"))
                     .toList();
         }
     }

@@ -18,8 +18,14 @@ import java.util.TreeMap;
 /** The files from which a student's project is made. The build copies them from raft-core, so there is one source. */
 public final class Template {
 
+    /** Where a project has the sources that the judge reads. */
+    static final String MAIN = "src/main/java/";
+
     /** Where a project has the core. */
-    static final String CORE = "src/main/java/io/raftkv/raft/core/";
+    static final String CORE = MAIN + "io/raftkv/raft/core/";
+
+    /** The one source outside of the core, because sessions belong to the state machine. */
+    static final String SESSIONS = MAIN + "io/raftkv/raft/scenario/session/Sessions.java";
 
     /** Where a project has the rules' tests. */
     static final String TESTS = "src/test/java/io/raftkv/raft/core/";
@@ -38,11 +44,16 @@ public final class Template {
         return tests;
     }
 
+    /** The path in a project of the source with this simple name. */
+    static String pathOf(String type) {
+        return SESSIONS.endsWith("/" + type + ".java") ? SESSIONS : CORE + type + ".java";
+    }
+
     static SortedMap<String, String> sourcesIn(String directory) {
         var sources = new TreeMap<String, String>();
         FILES.forEach((path, text) -> {
             if (path.startsWith(directory)) {
-                sources.put(path.substring(directory.length(), path.length() - ".java".length()), text);
+                sources.put(path.substring(path.lastIndexOf('/') + 1, path.length() - ".java".length()), text);
             }
         });
         return sources;

@@ -8,11 +8,12 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the calls that {@code judge.Probes} has put into the classes. It stops a core that never finishes a step, and
+ * Receives the calls that {@code judge.Probes} has put into the classes. It stops a core that never comes to an end, and
  * passes everything on to a {@link Take} while one is being filmed. Each examiner has its own copy of this class, so the
  * static state is that of one examiner.
  */
@@ -30,19 +31,57 @@ public final class Camera {
     /** A step that runs more lines counts as endless. Lines are counted, because time varies between machines. */
     private static final int MAX_LINES = 1_000_000;
 
+    /** More messages in one step would make each later step slow. */
+    private static final int MAX_MESSAGES = 2_000;
+
+    /** Each is more than ten times what the project's core needs. */
+    private static final long MAX_STEPS_IN_TRIAL = 500_000;
+
+    private static final long MAX_STEPS_IN_SEARCH = 5_000_000;
+    private static final long MAX_LINES_IN_AVERAGE_STEP = 1_000;
+
     private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
 
     private static int linesInStep;
+    private static long stepsLeft;
+    private static long linesLeft;
+    private static PrintStream out = NOWHERE;
     private static @Nullable Take take;
 
     private Camera() {}
 
-    static void film(Take newTake, Runnable trial) {
+    /** Allows the core the steps and lines of one trial. */
+    static void beginTrial() {
+        allow(MAX_STEPS_IN_TRIAL);
+    }
+
+    /** Allows the core the steps and lines of a search, which tries many runs. */
+    static void beginSearch() {
+        allow(MAX_STEPS_IN_SEARCH);
+    }
+
+    private static void allow(long steps) {
+        linesInStep = 0;
+        stepsLeft = steps;
+        linesLeft = steps * MAX_LINES_IN_AVERAGE_STEP;
+    }
+
+    static <T> T film(Take newTake, Supplier<T> trial) {
         take = newTake;
         try {
-            trial.run();
+            return trial.get();
         } finally {
             take = null;
+        }
+    }
+
+    /** Lets the core print to the terminal meanwhile. */
+    static <T> T printing(Supplier<T> action) {
+        out = System.out;
+        try {
+            return action.get();
+        } finally {
+            out = NOWHERE;
         }
     }
 
@@ -55,11 +94,12 @@ public final class Camera {
             linesInStep = 0;
             throw new Crash("it never finishes a step; look for an endless loop" + placeOf(new Throwable()));
         }
+        linesLeft--;
     }
 
     /** Stands in for {@link System#out} and {@link System#err}. Only the run that fails may print. */
     public static PrintStream out() {
-        return take == null ? NOWHERE : take.out();
+        return take == null ? out : take.out();
     }
 
     /** A core has drawn an election deadline. Returns the one that it uses instead. */
@@ -97,13 +137,24 @@ public final class Camera {
     /** Stands in for {@link ModelServer#slowDown}. */
     public static void slowDown(ModelServer server) {
         server.slowDown();
+        happened(server.id(), "has a slow disk from now on");
+    }
+
+    /** Something happens at a server, outside of its core. */
+    static void happened(long server, String what) {
         if (take != null) {
-            take.happened(server.id(), "has a slow disk from now on");
+            take.happened(server, what);
         }
     }
 
     private static void watch(Raft raft, long time, @Nullable Input input, Effects effects, Consumer<Effects> step) {
         linesInStep = 0;
+        if (--stepsLeft < 0) {
+            throw new Crash("the servers never come to rest; look for a message that always causes another one");
+        }
+        if (linesLeft < 0) {
+            throw new Crash("its steps take far too long; look for a loop that does much more than it must");
+        }
         if (take == null) {
             guard(raft, step, effects);
         } else {
@@ -120,6 +171,9 @@ public final class Camera {
             throw new Crash(describe(thrown));
         }
         requireRole(raft);
+        if (effects.messages().size() + effects.messagesWhenDurable().size() > MAX_MESSAGES) {
+            throw new Crash("it sends more than " + MAX_MESSAGES + " messages at once");
+        }
     }
 
     /** Otherwise the next step would fail, in code that the student has not written. */

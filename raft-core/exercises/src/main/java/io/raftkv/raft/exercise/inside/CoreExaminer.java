@@ -18,18 +18,27 @@ import io.raftkv.raft.world.Run;
 import io.raftkv.raft.world.Shortening;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Examines the core that the class loader of this class has loaded. */
 public final class CoreExaminer implements Examiner {
 
     private static final int ACTIONS_IN_RANDOM_RUN = 400;
+    private static final int RANDOM_SCRIPTS = 100;
+
+    private static final String OWN_CHECK = GuaranteeBroken.nameOf(new IllegalStateException());
+
+    /** How a scenario reports a broken guarantee. */
+    private static final Pattern VIOLATION = Pattern.compile("([\\w -]+) \\(P Figure 3\\) is violated: (.*)");
 
     @Override
     public Optional<Failure> run(Trial trial) {
@@ -39,16 +48,21 @@ public final class CoreExaminer implements Examiner {
     @Override
     public Film film(Trial trial, List<Step> lead) {
         var take = new Take(lead);
-        Camera.film(take, () -> run(trial, event -> narrate(event, take)));
+        if (Camera.film(take, () -> run(trial, event -> narrate(event, take))).isEmpty()) {
+            take.passed();
+        }
         return take;
     }
 
     private static Optional<Failure> run(Trial trial, Audience audience) {
+        Camera.beginTrial();
         try {
             switch (trial) {
                 case Trial.Test test -> test(test);
                 case Trial.Scenario(String name) -> Stage.play(scenario(name), 1, audience);
-                case Trial.Run run -> repeat(run);
+                case Trial.Run run -> repeat(run, new Run(run.size(), elections(run.hasPreVote()), step -> {}));
+                case Trial.ClientRun(var run) ->
+                    repeat(run, new Clients().runOf(run.size(), elections(run.hasPreVote())));
             }
             return Optional.empty();
         } catch (InvocationTargetException inTest) {
@@ -60,27 +74,29 @@ public final class CoreExaminer implements Examiner {
 
     private static Failure failure(Trial trial, Throwable thrown) {
         if (thrown instanceof GuaranteeBroken broken) {
-            return new Failure(Optional.of(trial), broken.guarantee(), broken.what());
+            return new Failure(Optional.of(trial), Symptom.BROKEN_GUARANTEE, broken.guarantee(), broken.what());
         }
         String message = String.valueOf(thrown.getMessage()).strip().replaceAll("\\s+", " ");
+        var violation = VIOLATION.matcher(message);
+        if (violation.matches()) {
+            return new Failure(Optional.of(trial), Symptom.BROKEN_GUARANTEE, violation.group(1), violation.group(2));
+        }
         String what = switch (thrown) {
-            case AssertionError ignored -> lineOfTest(trial, thrown) + message;
+            case AssertionError claim ->
+                trial instanceof Trial.Test test ? AssertionText.of(test.type(), claim, message) : message;
             case IllegalStateException ignored -> "a server stops: " + message;
             case LinkageError ignored
             when thrown.getCause() == null || thrown instanceof NoClassDefFoundError ->
                 "the judge needs a part of the core that was removed or has another signature; restore " + message;
             default -> "a server stops: " + Camera.describe(thrown);
         };
-        return new Failure(Optional.of(trial), "", what);
-    }
-
-    private static String lineOfTest(Trial trial, Throwable thrown) {
-        return Arrays.stream(thrown.getStackTrace())
-                .filter(frame -> trial instanceof Trial.Test test
-                        && frame.getMethodName().equals(test.method()))
-                .findFirst()
-                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber() + " fails: ")
-                .orElse("");
+        Symptom symptom = switch (thrown) {
+            case AssertionError ignored -> Symptom.FALSE_CLAIM;
+            case Camera.Crash ignored -> Symptom.CRASH;
+            case IllegalStateException ignored -> Symptom.FAILED_CHECK;
+            default -> Symptom.CRASH;
+        };
+        return new Failure(Optional.of(trial), symptom, "", what);
     }
 
     /** These tests need nothing of JUnit, whose start would take longer than all of them. */
@@ -111,9 +127,8 @@ public final class CoreExaminer implements Examiner {
         }
     }
 
-    private static void repeat(Trial.Run trial) {
+    private static void repeat(Trial.Run trial, Run run) {
         List<String> parts = List.of(trial.text().split("\\."));
-        var run = new Run(Integer.parseInt(parts.getFirst()), elections(trial.hasPreVote()), step -> {});
         for (String action : parts.subList(1, parts.size())) {
             if (!isPossible(Action.parse(action), run)) {
                 return;
@@ -133,6 +148,7 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public Optional<Failure> search(Search search, boolean hasPreVote) {
+        Camera.beginSearch();
         return new StateSpace(search.bounds(), elections(hasPreVote))
                 .lookingAhead()
                 .search(progress -> progress.steps() < search.events())
@@ -141,6 +157,7 @@ public final class CoreExaminer implements Examiner {
                         .flatMap(text -> run(new Trial.Run(text, hasPreVote)))
                         .orElseGet(() -> new Failure(
                                 Optional.empty(),
+                                found.guarantee().equals(OWN_CHECK) ? Symptom.FAILED_CHECK : Symptom.BROKEN_GUARANTEE,
                                 found.guarantee(),
                                 found.what() + ", after this: " + String.join("; ", found.way()))));
     }
@@ -151,6 +168,7 @@ public final class CoreExaminer implements Examiner {
         Supplier<Run> newRun = () -> new Run(size, elections(hasPreVote), step -> {});
         var random = new SplittableRandom(seed);
         var actions = new ArrayList<Action>();
+        Camera.beginTrial();
         try {
             Run run = newRun.get();
             for (int i = 0; i < ACTIONS_IN_RANDOM_RUN; i++) {
@@ -161,14 +179,62 @@ public final class CoreExaminer implements Examiner {
             }
             return Optional.empty();
         } catch (RuntimeException thrown) {
-            // Shortening knows only failed checks.
-            List<Action> needed = thrown instanceof IllegalStateException && !actions.isEmpty()
-                    ? Shortening.of(newRun, actions)
-                    : actions;
-            var trial = new Trial.Run(
-                    size + needed.stream().map(Action::text).collect(Collectors.joining(".", ".", "")), hasPreVote);
+            var trial = trialOf(size, shortened(newRun, actions, thrown), hasPreVote);
             return run(trial).or(() -> Optional.of(failure(trial, thrown)));
         }
+    }
+
+    @Override
+    public Optional<Failure> findWrongAnswer(boolean hasPreVote) {
+        Stream<String> random = LongStream.range(0, RANDOM_SCRIPTS).mapToObj(FaultScripts::random);
+        Camera.beginSearch();
+        return Stream.concat(FaultScripts.FOR_WRONG_ANSWERS.stream(), random)
+                .flatMap(script -> play(script, hasPreVote, GuaranteeBroken.class::isInstance).stream())
+                .findFirst();
+    }
+
+    @Override
+    public Optional<Failure> findOutage(boolean hasPreVote) {
+        Camera.beginSearch();
+        return FaultScripts.FOR_OUTAGES.stream()
+                .flatMap(script -> play(script, hasPreVote, thrown -> true).stream())
+                .findFirst();
+    }
+
+    /** The failure of a script, if it is of the kind that is wanted. */
+    private Optional<Failure> play(String script, boolean hasPreVote, Predicate<Throwable> isWanted) {
+        ScriptedRun scripted = null;
+        try {
+            scripted = new ScriptedRun(script, elections(hasPreVote));
+            scripted.play();
+            return Optional.empty();
+        } catch (RuntimeException | AssertionError thrown) {
+            if (scripted == null || !isWanted.test(thrown)) {
+                return Optional.empty(); // a server that cannot even start fails every test
+            }
+            int size = scripted.size();
+            Supplier<Run> newRun = () -> new Clients().runOf(size, elections(hasPreVote));
+            var trial = new Trial.ClientRun(trialOf(size, shortened(newRun, scripted.actions(), thrown), hasPreVote));
+            return run(trial).or(() -> Optional.of(failure(trial, thrown)));
+        }
+    }
+
+    /** Only the actions that a failure needs, or all of them if the run cannot be shortened. */
+    private static List<Action> shortened(Supplier<Run> newRun, List<Action> actions, Throwable failure) {
+        if (!(failure instanceof IllegalStateException) || actions.isEmpty()) {
+            return actions; // Shortening knows only failed checks
+        }
+        Camera.beginSearch();
+        try {
+            return Shortening.of(newRun, actions);
+        } catch (RuntimeException otherBug) {
+            return actions;
+        }
+    }
+
+    private static Trial.Run trialOf(int size, List<Action> actions, boolean hasPreVote) {
+        return new Trial.Run(
+                size + actions.stream().map(Action::text).collect(Collectors.joining(".", ".", "")), hasPreVote);
     }
 
     private static Elections elections(boolean hasPreVote) {

@@ -6,6 +6,7 @@ import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.Rule;
 import io.raftkv.raft.exercise.judge.Examiner;
@@ -40,6 +41,11 @@ final class Take implements Examiner.Film {
 
     private static final int MAX_PRINTED_BYTES = 1 << 20;
 
+    /** A film keeps every step with its entries, so it ends at these limits. Nobody would read more. */
+    private static final int MAX_STEPS = 4_000;
+
+    private static final long MAX_PAYLOAD_BYTES = 4 << 20;
+
     private final List<Step> lead;
     private final List<Step> steps = new ArrayList<>();
     private final List<Shot> shots = new ArrayList<>();
@@ -56,6 +62,10 @@ final class Take implements Examiner.Film {
 
     /** The time of the first step, which the recording shows as 0. */
     private long origin = -1;
+
+    private long payloadBytes;
+    private boolean isCut;
+    private boolean hasPassed;
 
     /** {@code lead} is described at {@link Examiner#film}. */
     Take(List<Step> lead) {
@@ -85,7 +95,14 @@ final class Take implements Examiner.Film {
     }
 
     void note(Consumer<Recording> write) {
-        shots.add(new Shot(-1, false, write));
+        if (!isCut) {
+            shots.add(new Shot(-1, false, write));
+        }
+    }
+
+    /** The trial has ended without a failure. */
+    void passed() {
+        hasPassed = !isCut;
     }
 
     /** The servers so far play no further part. */
@@ -107,8 +124,10 @@ final class Take implements Examiner.Film {
 
     /** Something that happens to a server, without a line of its core. */
     private void tell(long server, String event, Consumer<Recording> write) {
-        note(write);
-        steps.add(new Step(server, event, List.of(), 0, List.of(), Set.of()));
+        if (!isCut) {
+            note(write);
+            steps.add(new Step(server, event, List.of(), 0, List.of(), Set.of()));
+        }
     }
 
     void started(Raft raft) {
@@ -126,6 +145,11 @@ final class Take implements Examiner.Film {
 
     /** Lets a server take a step with effects of its own, so that they can be told apart from those of other steps. */
     void step(Raft raft, long time, @Nullable Input input, Effects effects, Consumer<Effects> step) {
+        payloadBytes += payloadBytesOf(input);
+        if (steps.size() >= MAX_STEPS || payloadBytes > MAX_PAYLOAD_BYTES) {
+            isCut = true;
+            throw new Camera.Crash("the trial is too long to record");
+        }
         now = Math.max(now, time);
         origin = origin < 0 ? now : origin;
         var before = StepWords.State.of(raft);
@@ -141,6 +165,15 @@ final class Take implements Examiner.Film {
         effects.add(own);
         var after = StepWords.State.of(raft);
         stepped(raft.self(), input, own, before, after, StepWords.ofStep(before, after, own));
+    }
+
+    private static long payloadBytesOf(@Nullable Input input) {
+        return switch (input) {
+            case Input.Proposed(var proposals) ->
+                proposals.stream().mapToLong(Proposal::sizeInBytes).sum();
+            case Input.MessageReceived(Message message) -> message.payloadBytes();
+            case null, default -> 0;
+        };
     }
 
     /** The order of messages is free, but decides what happens next. Effects offer no way to change it. */
@@ -197,6 +230,16 @@ final class Take implements Examiner.Film {
     }
 
     @Override
+    public boolean isCut() {
+        return isCut;
+    }
+
+    @Override
+    public boolean hasPassed() {
+        return hasPassed;
+    }
+
+    @Override
     public Set<Line> lines() {
         return allLines;
     }
@@ -223,6 +266,9 @@ final class Take implements Examiner.Film {
                     recording.suspect(why);
                 }
             }
+        }
+        if (isCut) {
+            recording.said("The steps from here to the failure are too many to show.");
         }
         recording.failed(failure);
         return recording.toString();

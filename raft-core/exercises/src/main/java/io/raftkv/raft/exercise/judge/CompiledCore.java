@@ -7,7 +7,6 @@ import io.raftkv.raft.mistake.ChangedClasses;
 import io.raftkv.raft.mistake.ChangedProgram;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +21,7 @@ import javax.tools.JavaFileObject;
  * @param classes the class files by the names of the classes; none stands for the project's own build
  * @param errors why the core cannot be run, each beginning with a file and a line; empty if it can
  */
-record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
+public record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
 
     static final CompiledCore OF_PROJECT = new CompiledCore(Map.of(), List.of());
 
@@ -34,7 +33,8 @@ record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
     private static final List<String> OPTIONS =
             List.of("-source", "21", "-target", "21", "-g", "-proc:none", "-nowarn", "-Xlint:none", "-cp", "(none)");
 
-    static CompiledCore of(Core core) throws IOException {
+    /** Compiles a core. */
+    public static CompiledCore of(Core core) throws IOException {
         if (!core.files().containsKey("Raft")) {
             return new CompiledCore(Map.of(), List.of("Raft.java:1: this file is missing"));
         }
@@ -54,14 +54,17 @@ record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
             errors.add("Raft.java:1: the class must stay in the package io.raftkv.raft.core");
         }
         classes.values().forEach(classFile -> errors.addAll(Probes.impurities(classFile)));
-        var probed = new HashMap<String, byte[]>();
-        classes.forEach((name, classFile) -> probed.put(name, Probes.onEachLine(classFile)));
-        return new CompiledCore(probed, errors);
+        return new CompiledCore(classes, errors);
     }
 
     /** A new examiner of this core, which shares no state with any other. */
     Examiner examiner() {
         return new ChangedProgram(this::classFile, this::isOwn).create(INSIDE + "CoreExaminer", Examiner.class);
+    }
+
+    /** A new playground with this core. */
+    public Playground playground() {
+        return new ChangedProgram(this::classFile, this::isOwn).create(INSIDE + "CorePlayground", Playground.class);
     }
 
     private boolean isOwn(String name) {
@@ -79,7 +82,7 @@ record CompiledCore(Map<String, byte[]> classes, List<String> errors) {
             return ChangedProgram.original(name);
         }
         if (classes.containsKey(name)) {
-            return Probes.aroundSteps(classes.get(name));
+            return Probes.aroundSteps(Probes.onEachLine(classes.get(name)));
         }
         boolean isTest = name.startsWith(CORE)
                 && getClass().getResource("/" + (RULE_TESTS + name).replace('.', '/') + ".class") != null;

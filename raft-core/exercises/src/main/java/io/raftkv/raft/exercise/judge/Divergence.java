@@ -1,64 +1,117 @@
 package io.raftkv.raft.exercise.judge;
 
 import io.raftkv.raft.exercise.judge.Examiner.Step;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The first step in which a student's core and the project's do different things in the same trial. A guarantee often
+ * The first step in which a student's core and a correct one do different things in the same trial. A guarantee often
  * breaks much later than that, and on another server.
  *
  * @param position of the step in both films
- * @param difference what the two did differently, in sentences
+ * @param server the server that took it
+ * @param extra what only the student's core did, in words after the server's name
+ * @param missing what only the correct core did
+ * @param rules names of the rules that the correct core applied
  */
-record Divergence(int position, List<String> difference) {
+record Divergence(int position, long server, List<String> extra, List<String> missing, List<String> rules) {
+
+    static final String RESETS_TIMER = "resets its election timer";
+
+    private static final String DRAWS_TIMEOUT = "draws its election timeout with raft.newElectionDeadline()";
+
+    private static final Pattern HINT = Pattern.compile(" hint=\\S+");
+
+    /** Where a leader looks for a follower's last matching entry, and whether a candidate sends itself its vote. */
+    private static final Pattern FREE_CHOICE = Pattern.compile("has nextIndex .*|sends itself \\w*VoteResponse .*");
 
     /**
      * Compares two films. The paper leaves some freedom in when to reset the election timer, so a different timer counts
-     * only if it is what makes the servers act differently.
+     * only if it is what makes the servers act differently. Another hint, or a longer wait for the disk, counts only if
+     * nothing else differs.
      */
-    static Optional<Divergence> between(List<Step> students, List<Step> projects) {
+    static Optional<Divergence> between(List<Step> students, List<Step> corrects) {
         Optional<Divergence> timer = Optional.empty();
-        for (int at = 0; at < Math.min(students.size(), projects.size()); at++) {
+        Optional<Divergence> slower = Optional.empty();
+        for (int at = 0; at < Math.min(students.size(), corrects.size()); at++) {
             Step own = students.get(at);
-            Step correct = projects.get(at);
-            if (own.server() != correct.server() || !own.event().equals(correct.event())) {
+            Step correct = corrects.get(at);
+            if (own.server() != correct.server() || !withoutHint(own.event()).equals(withoutHint(correct.event()))) {
                 break;
             }
-            List<String> difference = compare(own, correct);
-            if (!difference.isEmpty()) {
-                return timer.isPresent() && own.event().equals(Examiner.TICK)
-                        ? timer
-                        : Optional.of(new Divergence(at, difference));
+            var found = new Divergence(
+                    at,
+                    own.server(),
+                    without(own.actions(), correct.actions()),
+                    without(correct.actions(), own.actions()),
+                    correct.rules());
+            var essential = found.withoutSlowerVariants();
+            if (essential.differs()) {
+                if (timer.isPresent() && own.event().equals(Examiner.TICK)) {
+                    return timer;
+                }
+                return slower.isPresent() && essential.mayBeHarmless() ? slower : Optional.of(essential);
+            }
+            if (slower.isEmpty() && found.differs()) {
+                slower = Optional.of(found);
             }
             if (timer.isEmpty() && own.timer() != correct.timer()) {
-                timer = Optional.of(new Divergence(at, List.of(compareTimers(own, correct))));
+                timer = Optional.of(ofTimers(at, own, correct));
             }
         }
-        return timer;
+        return timer.isPresent() ? timer : slower;
     }
 
-    private static List<String> compare(Step own, Step correct) {
-        List<String> extra = without(own.actions(), correct.actions());
-        List<String> missing = without(correct.actions(), own.actions());
-        if (Collections.disjoint(withoutTiming(extra), withoutTiming(missing))) {
-            extra = withoutTiming(extra);
-            missing = withoutTiming(missing);
+    private static Divergence ofTimers(int at, Step own, Step correct) {
+        List<String> extra = correct.timer() == 0 ? List.of(RESETS_TIMER) : List.of();
+        List<String> missing =
+                correct.timer() == 0 ? List.of() : List.of(own.timer() == 0 ? RESETS_TIMER : DRAWS_TIMEOUT);
+        return new Divergence(at, own.server(), extra, missing, correct.rules());
+    }
+
+    private boolean differs() {
+        return !extra.isEmpty() || !missing.isEmpty();
+    }
+
+    /** Whether a core that is correct, but slower or written in another way, can differ like this. */
+    boolean mayBeHarmless() {
+        Divergence essential = withoutSlowerVariants();
+        return Stream.concat(essential.extra.stream(), essential.missing.stream())
+                .allMatch(FREE_CHOICE.asMatchPredicate());
+    }
+
+    /** Without the messages that both cores send, if the student's has another hint or waits for the disk. */
+    private Divergence withoutSlowerVariants() {
+        List<String> ownLeft = extra.stream()
+                .filter(own -> missing.stream().noneMatch(correct -> isSlowerVariant(own, correct)))
+                .toList();
+        List<String> correctLeft = missing.stream()
+                .filter(correct -> extra.stream().noneMatch(own -> isSlowerVariant(own, correct)))
+                .toList();
+        return new Divergence(position, server, ownLeft, correctLeft, rules);
+    }
+
+    private static boolean isSlowerVariant(String own, String correct) {
+        String sooner = withoutHint(own).replace(Examiner.WHEN_DURABLE, Examiner.AT_ONCE);
+        return withoutHint(correct).equals(withoutHint(own))
+                || withoutHint(correct).equals(sooner);
+    }
+
+    /** What the two did differently, in sentences. */
+    List<String> sentences() {
+        // When a message leaves is worth saying only if that is the difference.
+        boolean isTiming = !Collections.disjoint(withoutTiming(extra), withoutTiming(missing));
+        String own = String.join("; ", isTiming ? extra : withoutTiming(extra));
+        String correct = String.join("; ", isTiming ? missing : withoutTiming(missing));
+        if (own.isEmpty()) {
+            return List.of("A correct server " + correct + ".", "With your code, S" + server + " does not.");
         }
-        var sentences = new ArrayList<String>();
-        if (!extra.isEmpty()) {
-            sentences.add("With your code, S" + own.server() + " " + String.join("; ", extra) + ".");
-            sentences.add(
-                    missing.isEmpty()
-                            ? "A correct server does not."
-                            : "A correct server instead " + String.join("; ", missing) + ".");
-        } else if (!missing.isEmpty()) {
-            sentences.add("A correct server " + String.join("; ", missing) + ".");
-            sentences.add("With your code, S" + own.server() + " does not.");
-        }
-        return sentences;
+        return List.of(
+                "With your code, S" + server + " " + own + ".",
+                correct.isEmpty() ? "A correct server does not." : "A correct server instead " + correct + ".");
     }
 
     private static List<String> without(List<String> actions, List<String> others) {
@@ -68,20 +121,13 @@ record Divergence(int position, List<String> difference) {
                 .toList();
     }
 
-    /** When a message leaves is worth saying only if that is the difference. */
+    private static String withoutHint(String words) {
+        return HINT.matcher(words).replaceAll("");
+    }
+
     private static List<String> withoutTiming(List<String> actions) {
         return actions.stream()
                 .map(action -> action.replace(Examiner.AT_ONCE, "").replace(Examiner.WHEN_DURABLE, ""))
                 .toList();
-    }
-
-    private static String compareTimers(Step own, Step correct) {
-        String server = "With your code, S" + own.server();
-        if (own.timer() == 0) {
-            return server + " keeps its election timer running. A correct server resets it here.";
-        }
-        return correct.timer() == 0
-                ? server + " resets its election timer. A correct server keeps it running here."
-                : server + " does not draw its election timeout with raft.newElectionDeadline().";
     }
 }

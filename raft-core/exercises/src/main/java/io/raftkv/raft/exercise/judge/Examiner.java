@@ -8,7 +8,8 @@ import java.util.function.IntFunction;
 
 /**
  * Runs one core. An examiner has a class loader of its own, with that core and with everything that uses it, so nothing
- * here mentions a class of the core. Used by one thread.
+ * here mentions a class of the core. Every method ends within a number of steps and lines, whatever the core does. Used by
+ * one thread.
  */
 public interface Examiner {
 
@@ -24,6 +25,18 @@ public interface Examiner {
     /** The end of one that waits for it. */
     String WHEN_DURABLE = " when its writes are durable";
 
+    /** What has ended a trial. */
+    enum Symptom {
+        /** The servers have broken a guarantee of Raft, or one that clients rely on. */
+        BROKEN_GUARANTEE,
+        /** A claim of a test, a scenario or a run is not true. */
+        FALSE_CLAIM,
+        /** A check of a server's own, or of its disk, has stopped it. */
+        FAILED_CHECK,
+        /** The core has thrown another exception, or never finishes. */
+        CRASH
+    }
+
     /**
      * How a core has failed.
      *
@@ -31,7 +44,7 @@ public interface Examiner {
      * @param guarantee the name of the broken guarantee; empty if something else went wrong
      * @param what what happened instead
      */
-    record Failure(Optional<Trial> trial, String guarantee, String what) {}
+    record Failure(Optional<Trial> trial, Symptom symptom, String guarantee, String what) {}
 
     /** A line of the core, from 1, in the file of a class. */
     record Line(String type, int number) {}
@@ -57,6 +70,12 @@ public interface Examiner {
         /** The steps of all servers, in order. */
         List<Step> steps();
 
+        /** Whether the trial is too long to record, so that these are only its first steps. */
+        boolean isCut();
+
+        /** Whether the trial has ended without a failure. */
+        boolean hasPassed();
+
         /** All lines that ran, also outside of steps. */
         Set<Line> lines();
 
@@ -81,6 +100,12 @@ public interface Examiner {
 
     /** Lets random things happen to a cluster. The trial of a failure has only the actions that it needs. */
     Optional<Failure> runAtRandom(long seed, boolean hasPreVote);
+
+    /** Looks for a short run in which a client loses a write, reads a stale value, or sees a write applied twice. */
+    Optional<Failure> findWrongAnswer(boolean hasPreVote);
+
+    /** Looks for a run in which a server stops, or in which the cluster serves no client although all faults are over. */
+    Optional<Failure> findOutage(boolean hasPreVote);
 
     /**
      * Runs a trial and records it.

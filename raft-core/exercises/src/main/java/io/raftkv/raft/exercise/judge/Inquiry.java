@@ -1,114 +1,84 @@
 package io.raftkv.raft.exercise.judge;
 
-import io.raftkv.raft.core.Rule;
+import static java.util.Map.entry;
+
 import io.raftkv.raft.exercise.course.Core;
-import io.raftkv.raft.exercise.course.Course;
 import io.raftkv.raft.exercise.course.Exercise;
-import io.raftkv.raft.exercise.course.Task;
 import io.raftkv.raft.exercise.judge.Examiner.Excerpt;
 import io.raftkv.raft.exercise.judge.Examiner.Failure;
 import io.raftkv.raft.exercise.judge.Examiner.Film;
-import io.raftkv.raft.exercise.judge.Examiner.Line;
 import io.raftkv.raft.exercise.judge.Examiner.Step;
-import io.raftkv.raft.exercise.judge.Verdict.WrongStep;
+import io.raftkv.raft.exercise.judge.Examiner.Symptom;
+import io.raftkv.raft.exercise.judge.Explanation.WrongStep;
+import io.raftkv.raft.exercise.judge.FaultLocalization.Finding;
+import io.raftkv.raft.exercise.judge.Verdict.Kind;
 import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
-/** Explains a failure: repeats its trial with the student's core and with the project's, and compares the two. */
-final class Inquiry {
+/** Looks into a failure: how bad it is, why it happens, and what it does to a cluster. */
+public final class Inquiry {
 
-    private static final Map<String, String> GUARANTEES = Map.of(
-            "Election Safety", "a term has at most one leader (P Figure 3, 5.2)",
-            "Leader Append-Only", "a leader deletes nothing from its log (P Figure 3, 5.3)",
-            "Log Matching", "two logs that share an entry are identical up to that entry (P Figure 3, 5.3)",
-            "Leader Completeness", "every later leader has each committed entry (P Figure 3, 5.4)",
-            "State Machine Safety", "all servers apply the same entry at an index (P Figure 3, 5.4.3)",
-            "Linearizable reads", "a read sees everything that was committed before it was requested (P 8, D 6.4)",
-            "Configuration", "a server uses the latest configuration in its log (P 6)",
-            "At most once", "a request takes effect at most once (P 8)",
-            "Refusal", "a refused request has no effect");
+    /**
+     * What the bug does to a whole cluster.
+     *
+     * @param what in one sentence
+     * @param page the explorer's page that plays the run beside the student's code
+     */
+    public record Harm(String what, String page) {}
 
-    private static final Set<String> METHODS_OF_RULES =
-            Arrays.stream(Rule.values()).map(Rule::method).collect(Collectors.toSet());
-
-    /** Each suspect costs a compilation. No exercise has more methods. */
-    private static final int MAX_SUSPECTS = 6;
+    private static final Map<String, String> GUARANTEES = Map.ofEntries(
+            entry("Election Safety", "a term has at most one leader (P Figure 3, 5.2)"),
+            entry("Leader Append-Only", "a leader deletes nothing from its log (P Figure 3, 5.3)"),
+            entry("Log Matching", "two logs that share an entry are identical up to that entry (P Figure 3, 5.3)"),
+            entry("Leader Completeness", "every later leader has each committed entry (P Figure 3, 5.4)"),
+            entry("State Machine Safety", "all servers apply the same entry at an index (P Figure 3, 5.4.3)"),
+            entry(
+                    "Linearizable reads",
+                    "a read sees everything that was committed before it was requested (P 8, D 6.4)"),
+            entry("Configuration", "a server uses the latest configuration in its log (P 6)"),
+            entry("Durability", "a write that was acknowledged is never lost (P 5.3)"),
+            entry("At most once", "a request takes effect at most once (P 8)"),
+            entry("Refusal", "a refused request has no effect"));
 
     private final Exercise exercise;
     private final Core core;
-    private final CompiledCore compiled;
-    private final List<String> tasks;
-    private final Examiner reference = CompiledCore.OF_PROJECT.examiner();
+    private final Failure failure;
+    private final Examiner examiner;
+    private final Excerpts excerpts;
+    private final HarmSearch harms;
 
-    Inquiry(Exercise exercise, Core core, CompiledCore compiled) {
+    Inquiry(Exercise exercise, Core core, CompiledCore compiled, Failure failure) {
         this.exercise = exercise;
         this.core = core;
-        this.compiled = compiled;
-        this.tasks = exercise.tasks().stream().map(Task::name).toList();
+        this.failure = failure;
+        this.examiner = compiled.examiner();
+        this.excerpts = new Excerpts(exercise, core);
+        this.harms = new HarmSearch(exercise.exam(), examiner);
     }
 
-    Verdict explain(Failure failure) throws IOException {
-        String promise = promiseOf(failure);
-        if (failure.trial().isEmpty()) {
-            return new Verdict.Failed(
-                    "a search through all states",
-                    promise,
-                    failure.what(),
-                    List.of(),
-                    Optional.empty(),
-                    "",
-                    Optional.empty());
-        }
-        Trial trial = failure.trial().get();
-        Film film = compiled.examiner().film(trial, List.of());
-        for (Core.Method method : methodsOf(film.lines()).keySet()) {
-            if (method.isUnwritten()) {
-                return new Verdict.Unwritten(method.type(), method.name(), method.from());
-            }
-        }
-        List<Step> steps = film.steps();
-        Optional<WrongStep> wrong = exercise.isBugHunt() ? Optional.empty() : wrongStep(trial, steps);
-        int at = wrong.map(WrongStep::position).orElse(-1);
-
-        String recording = film.recording(
-                "Your code in " + nameOf(trial),
-                failure.guarantee().isEmpty()
-                        ? "Promised: " + promise + ". But " + failure.what()
-                        : failure.guarantee() + " is broken: " + failure.what(),
-                at,
-                wrong.map(step -> String.join(" ", step.difference()) + " The rule: " + step.rule() + ".")
-                        .orElse(""),
-                position -> position == at
-                        ? wrong.orElseThrow().code()
-                        : excerpts(
-                                steps.get(position),
-                                methodsToShow(
-                                        steps.get(position), steps.get(position).rules())));
-        var code = new ExplorerPage.Code("your code, exercise " + exercise.name(), core.files());
-        return new Verdict.Failed(
-                nameOf(trial),
-                promise,
-                failure.what(),
-                story(at < 0 ? steps : steps.subList(0, at + 1), at >= 0),
-                wrong,
-                film.printed(),
-                steps.isEmpty() ? Optional.empty() : Optional.of(ExplorerPage.of(recording, code)));
+    Verdict.Failed verdict() {
+        String where = failure.trial().map(Trial::title).orElse("a search through all states");
+        return new Verdict.Failed(kind(), where, promise(), failure.what(), this);
     }
 
-    private static String promiseOf(Failure failure) {
+    /** A core is called unsafe only with evidence: a broken guarantee, or a broken rule that exists for safety. */
+    private Kind kind() {
+        boolean breaksSafetyRule = failure.symptom() != Symptom.CRASH
+                && failure.trial().orElse(null) instanceof Trial.Test test
+                && test.isAboutSafety();
+        return failure.symptom() == Symptom.BROKEN_GUARANTEE
+                        || breaksSafetyRule
+                        || harms.brokenGuarantee().isPresent()
+                ? Kind.UNSAFE
+                : Kind.NO_PROGRESS;
+    }
+
+    private String promise() {
         if (GUARANTEES.containsKey(failure.guarantee())) {
             return failure.guarantee() + ": " + GUARANTEES.get(failure.guarantee());
         }
@@ -117,17 +87,132 @@ final class Inquiry {
                 test.method().replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT)
                         + (test.source().isEmpty() ? "" : " (" + test.source() + ")");
             case Trial.Scenario scenario -> "everything that raft-core/bin/scenario " + scenario.name() + " shows";
+            case Trial.ClientRun ignored -> "a cluster serves its clients while a majority can communicate (P 2)";
             case null, default -> "no message, crash or delay makes a server fail";
         };
     }
 
-    private static String nameOf(Trial trial) {
-        return switch (trial) {
-            case Trial.Test test -> "the test " + test.type() + "." + test.method();
-            case Trial.Scenario scenario -> "the scenario " + scenario.name();
-            case Trial.Run run ->
-                "a run of " + run.text().substring(0, run.text().indexOf('.')) + " servers";
+    /** Repeats the trial, and compares it with a correct core. In a bug hunt, it only repeats it. */
+    public Explanation explain() throws IOException {
+        if (failure.trial().isEmpty()) {
+            return Explanation.NONE;
+        }
+        try {
+            return explain(failure.trial().get());
+        } catch (OutOfMemoryError tooLarge) {
+            return Explanation.NONE; // films are limited, but the student's code can keep any amount
+        }
+    }
+
+    private Explanation explain(Trial trial) throws IOException {
+        Film film = examiner.film(trial, List.of());
+        List<Step> steps = film.steps();
+        Finding finding = exercise.isBugHunt()
+                ? new Finding(Optional.empty(), Optional.empty())
+                : new FaultLocalization(core, excerpts, trial, film).find();
+        String rule = BrokenRules.brokenBy(
+                        finding.method().map(Core.Method::fullName).orElse(""), finding.divergence())
+                .orElse("");
+        Optional<WrongStep> wrong = wrongStep(finding, film);
+        if (steps.isEmpty() || (wrong.isEmpty() && film.isCut())) {
+            return new Explanation(List.of(), wrong, finding.method(), rule, film.printed(), Optional.empty());
+        }
+        int at = wrong.map(WrongStep::position).orElse(-1);
+        String why = wrong.map(step -> "Your code " + (kind() == Kind.UNSAFE ? "is " : "") + kind().text() + ". "
+                        + String.join(" ", step.difference()) + " The rule: " + (rule.isEmpty() ? promise() : rule)
+                        + ".")
+                .orElse("");
+        String recording = film.recording(
+                "Your code in " + trial.title(),
+                failure.guarantee().isEmpty() ? "Promised: " + promise() + ". But " + failure.what() : textOf(failure),
+                at,
+                why,
+                position -> position == at ? wrong.orElseThrow().code() : excerpts.beside(steps.get(position)));
+        return new Explanation(
+                story(at < 0 ? steps : steps.subList(0, at + 1), at >= 0),
+                wrong,
+                finding.method(),
+                rule,
+                film.printed(),
+                Optional.of(pageOf(recording)));
+    }
+
+    private Optional<WrongStep> wrongStep(Finding finding, Film film) {
+        List<Step> steps = film.steps();
+        if (finding.divergence().isEmpty() && film.isCut()) {
+            return Optional.empty();
+        }
+        // A method that only leaves a wrong value behind has run before the difference shows.
+        int end = finding.divergence().map(Divergence::position).orElse(steps.size() - 1);
+        int ranAt = finding.method().map(method -> lastRun(method, steps, end)).orElse(-1);
+        int at = finding.divergence().isPresent() ? end : ranAt;
+        if (at < 0) {
+            return Optional.empty();
+        }
+        var difference =
+                new ArrayList<>(finding.divergence().map(Divergence::sentences).orElse(List.of()));
+        var others = new ArrayList<>(excerpts.methodsToShow(
+                steps.get(at), finding.divergence().map(Divergence::rules).orElse(List.of())));
+        var code = new ArrayList<Excerpt>();
+        if (ranAt >= 0) {
+            Core.Method method = finding.method().orElseThrow();
+            code.addAll(excerpts.of(steps.get(ranAt), List.of(method)));
+            others.remove(method);
+            if (difference.isEmpty() || ranAt < end) {
+                difference.add("The cause is a value that " + method.fullName() + " leaves behind.");
+            }
+        }
+        code.addAll(excerpts.of(steps.get(at), others));
+        return Optional.of(new WrongStep(at, steps.get(at).server(), difference, code));
+    }
+
+    /** The last step up to {@code end} in which a method ran; -1 for none. */
+    private int lastRun(Core.Method method, List<Step> steps, int end) {
+        int at = end;
+        while (at >= 0 && !excerpts.methodsOf(steps.get(at).lines()).containsKey(method)) {
+            at--;
+        }
+        return at;
+    }
+
+    /** A run of a whole cluster in which the bug does harm; nothing if the judge finds none besides the failed trial. */
+    public Optional<Harm> harm() {
+        try {
+            return harms.brokenGuarantee()
+                    .or(harms::otherFailure)
+                    .filter(found -> !found.trial().equals(failure.trial()))
+                    .flatMap(this::show);
+        } catch (OutOfMemoryError tooLarge) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Harm> show(Failure harm) {
+        Trial trial = harm.trial().orElseThrow();
+        Film film = examiner.film(trial, List.of());
+        if (film.isCut()) {
+            return Optional.empty();
+        }
+        String recording = film.recording(
+                "What your code does to " + trial.title(),
+                textOf(harm),
+                -1,
+                "",
+                position -> excerpts.beside(film.steps().get(position)));
+        String what = switch (trial) {
+            case Trial.ClientRun ignored -> harm.what();
+            case Trial.Scenario ignored -> "in " + trial.title() + ", " + textOf(harm);
+            default -> textOf(harm);
         };
+        return Optional.of(new Harm(what, pageOf(recording)));
+    }
+
+    private static String textOf(Failure failure) {
+        return failure.guarantee().isEmpty() ? failure.what() : failure.guarantee() + " is broken: " + failure.what();
+    }
+
+    private String pageOf(String recording) {
+        return ExplorerPage.of(recording, exercise.codeOf(core));
     }
 
     /**
@@ -153,148 +238,5 @@ final class Inquiry {
             }
         }
         return story;
-    }
-
-    private Optional<WrongStep> wrongStep(Trial trial, List<Step> steps) throws IOException {
-        List<Step> correct = reference.film(trial, steps).steps();
-        Optional<Divergence> divergence = Divergence.between(steps, correct);
-        int end = divergence.map(Divergence::position).orElse(steps.size() - 1);
-        if (end < 0) {
-            return Optional.empty();
-        }
-        List<String> rules = end < correct.size() ? correct.get(end).rules() : List.of();
-        for (var suspect : suspects(steps.subList(0, end + 1), rules).entrySet()) {
-            Core.Method method = suspect.getKey();
-            if (isCorrectWithout(method, trial, divergence)) {
-                // A method that only leaves a wrong value behind has run before the difference shows.
-                int ranAt = suspect.getValue();
-                int at = divergence.isPresent() ? end : ranAt;
-                var code = new ArrayList<>(excerpts(steps.get(ranAt), List.of(method)));
-                var others = new ArrayList<>(methodsToShow(steps.get(at), rules));
-                others.remove(method);
-                code.addAll(excerpts(steps.get(at), others));
-                var difference =
-                        new ArrayList<>(divergence.map(Divergence::difference).orElse(List.of()));
-                if (divergence.isEmpty() || ranAt < end) {
-                    difference.add("The cause is a value that " + method.fullName() + " leaves behind.");
-                }
-                String rule = ruleOf(method, ranAt == end ? rules : List.of());
-                return Optional.of(new WrongStep(at, steps.get(at).server(), difference, rule, true, code));
-            }
-        }
-        String rule = rulesOf(rules).reversed().stream()
-                .findFirst()
-                .map(Inquiry::textOf)
-                .orElse("see the exercise's README.md");
-        Step last = steps.get(end);
-        return divergence.map(found -> new WrongStep(
-                end, last.server(), found.difference(), rule, false, excerpts(last, methodsToShow(last, rules))));
-    }
-
-    /**
-     * The student's versions of the project's methods that ran in these steps, each with the position of the last step in
-     * which it did. Those of this exercise come first, and among them those that ran last.
-     */
-    private Map<Core.Method, Integer> suspects(List<Step> steps, List<String> rules) {
-        var lastRan = new LinkedHashMap<Core.Method, Integer>();
-        var seen = new HashSet<Line>();
-        for (int at = steps.size() - 1; at >= 0; at--) {
-            if (seen.addAll(steps.get(at).lines())) {
-                for (Core.Method method : methodsToShow(steps.get(at), rules)) {
-                    lastRan.putIfAbsent(method, at);
-                }
-            }
-        }
-        var suspects = new LinkedHashMap<Core.Method, Integer>();
-        lastRan.entrySet().stream()
-                .filter(ran -> !Core.ofProject().hasSame(ran.getKey())
-                        && Core.ofProject().versionOf(ran.getKey()).isPresent())
-                .sorted(Comparator.comparing(ran -> !tasks.contains(ran.getKey().fullName())))
-                .limit(MAX_SUSPECTS)
-                .forEach(ran -> suspects.put(ran.getKey(), ran.getValue()));
-        return suspects;
-    }
-
-    /** Whether the wrong step, or else the trial, becomes right if the project's version replaces a method. */
-    private boolean isCorrectWithout(Core.Method suspect, Trial trial, Optional<Divergence> divergence)
-            throws IOException {
-        String body = Core.ofProject().versionOf(suspect).orElseThrow().body();
-        var mended = CompiledCore.of(core.withBody(suspect, body));
-        if (!mended.errors().isEmpty()) {
-            return false;
-        }
-        if (divergence.isEmpty()) {
-            return mended.examiner().run(trial).isEmpty();
-        }
-        List<Step> steps = mended.examiner().film(trial, List.of()).steps();
-        return Divergence.between(steps, reference.film(trial, steps).steps())
-                .filter(other -> other.position() <= divergence.get().position())
-                .isEmpty();
-    }
-
-    private static String textOf(Rule rule) {
-        return rule.text() + " (" + rule.source() + ")";
-    }
-
-    /** The rule that a correct server applies in this method and step, or else what the exercise asks of the method. */
-    private static String ruleOf(Core.Method method, List<String> applied) {
-        return rulesOf(applied).reversed().stream()
-                .filter(rule -> rule.method().equals(method.fullName()))
-                .map(Inquiry::textOf)
-                .findFirst()
-                .or(() -> Course.EXERCISES.stream()
-                        .flatMap(each -> each.tasks().stream())
-                        .filter(task -> task.name().equals(method.fullName()))
-                        .map(Task::rule)
-                        .findFirst())
-                .orElse("see the comment of " + method.fullName());
-    }
-
-    /**
-     * The methods that ran in a step and apply a rule, or that the student has written. First come those of this
-     * exercise, then those of the given rules, and otherwise the later ones before the earlier ones.
-     */
-    private List<Core.Method> methodsToShow(Step step, List<String> rules) {
-        List<String> ofRules = rulesOf(rules).stream().map(Rule::method).toList();
-        return List.copyOf(methodsOf(step.lines()).keySet()).reversed().stream()
-                .filter(method -> METHODS_OF_RULES.contains(method.fullName())
-                        || tasks.contains(method.fullName())
-                        || !Core.ofProject().hasSame(method))
-                .sorted(Comparator.comparing((Core.Method method) -> !tasks.contains(method.fullName()))
-                        .thenComparingInt(method -> -ofRules.lastIndexOf(method.fullName())))
-                .toList();
-    }
-
-    private List<Excerpt> excerpts(Step step, List<Core.Method> methods) {
-        var lines = methodsOf(step.lines());
-        return methods.stream()
-                .map(method -> new Excerpt(
-                        method.type(),
-                        method.name(),
-                        method.from(),
-                        method.to(),
-                        List.copyOf(lines.getOrDefault(method, new TreeSet<>()))))
-                .toList();
-    }
-
-    /** The lines by their methods, in the order in which the methods first ran. */
-    private Map<Core.Method, SortedSet<Integer>> methodsOf(Set<Line> lines) {
-        var methods = new LinkedHashMap<Core.Method, SortedSet<Integer>>();
-        for (Line line : lines) {
-            core.methods(line.type()).stream()
-                    .filter(method -> method.from() <= line.number() && line.number() <= method.to())
-                    .findFirst()
-                    .ifPresent(method -> methods.computeIfAbsent(method, first -> new TreeSet<>())
-                            .add(line.number()));
-        }
-        return methods;
-    }
-
-    /** Without those that a student has added. */
-    private static List<Rule> rulesOf(List<String> names) {
-        return names.stream()
-                .flatMap(name ->
-                        Arrays.stream(Rule.values()).filter(rule -> rule.name().equals(name)))
-                .toList();
     }
 }

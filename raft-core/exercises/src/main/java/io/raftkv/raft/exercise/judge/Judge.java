@@ -2,17 +2,15 @@ package io.raftkv.raft.exercise.judge;
 
 import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Exercise;
-import io.raftkv.raft.exercise.course.Template;
 import io.raftkv.raft.exercise.judge.Examiner.Failure;
+import io.raftkv.raft.exercise.judge.Examiner.Symptom;
 import io.raftkv.raft.mistake.Mistakes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
@@ -21,11 +19,14 @@ import java.util.stream.LongStream;
  */
 public final class Judge {
 
-    /** A test, and the comment beside its name if that cites the paper or the dissertation. */
-    private static final Pattern TEST =
-            Pattern.compile("@Test\\b(?s:.*?)\\bvoid (\\w+)\\(\\)[^{]*\\{(?: // ([PD] .*))?");
+    /** The seeds of the random runs. */
+    static final List<Long> SEEDS = LongStream.range(0, 60).boxed().toList();
 
-    private static final int RANDOM_RUNS = 60;
+    /** Runs that break well-known wrong cores. The paper's Figure 8, for one, is too long for a search of a few seconds. */
+    static final List<Trial> KNOWN_RUNS = Mistakes.ALL.stream()
+            .filter(mistake -> !mistake.example().isEmpty())
+            .<Trial>map(mistake -> new Trial.Run(mistake.example(), true))
+            .toList();
 
     /** A part of the check. It reports its progress, and returns the first failure. */
     private interface Part {
@@ -35,8 +36,9 @@ public final class Judge {
     private final Exercise exercise;
     private final Examiner examiner;
     private final Consumer<String> progress;
+    private final List<String> costs = new ArrayList<>();
 
-    private Judge(Exercise exercise, Examiner examiner, Consumer<String> progress) {
+    Judge(Exercise exercise, Examiner examiner, Consumer<String> progress) {
         this.exercise = exercise;
         this.examiner = examiner;
         this.progress = progress;
@@ -53,41 +55,69 @@ public final class Judge {
             return new Verdict.NotRunnable(compiled.errors());
         }
         progress.accept("the core compiles");
-        for (Part part : new Judge(exercise, compiled.examiner(), progress).parts()) {
-            Optional<Failure> failure = part.run();
-            if (failure.isPresent()) {
-                return new Inquiry(exercise, core, compiled).explain(failure.get());
+        var judge = new Judge(exercise, compiled.examiner(), progress);
+        Optional<Failure> failure = judge.firstFailure();
+        if (failure.isEmpty()) {
+            return new Verdict.Passed(judge.costs());
+        }
+        for (Core.Method method : core.unwritten()) {
+            if (failure.get().what().contains("(write " + method.fullName() + ")")) {
+                return new Verdict.Unwritten(method.type(), method.name(), method.from());
             }
         }
-        return new Verdict.Passed();
+        return new Inquiry(exercise, core, compiled, failure.get()).verdict();
+    }
+
+    Optional<Failure> firstFailure() {
+        return parts().stream().flatMap(part -> part.run().stream()).findFirst();
+    }
+
+    /** How the core is slower than the project's; known when {@link #firstFailure} has found none. */
+    List<String> costs() {
+        return List.copyOf(costs);
     }
 
     private List<Part> parts() {
         Exercise.Exam exam = exercise.exam();
-        List<Trial.Test> all = tests();
         List<Trial.Test> own = exam.tests().stream()
-                .flatMap(name -> named(name, all).stream())
+                .flatMap(name -> RuleTests.named(name).stream())
                 .distinct()
                 .toList();
         Part ownTests = each(own, "tests of these rules", examiner::run);
         Part otherTests = each(
-                all.stream().filter(test -> !own.contains(test)).toList(), "tests of the other rules", examiner::run);
+                RuleTests.required().stream()
+                        .filter(test -> !own.contains(test))
+                        .toList(),
+                "tests of the other rules",
+                examiner::run);
         Part scenarios = each(exam.scenarios(), "scenarios", name -> examiner.run(new Trial.Scenario(name)));
-        Part knownRuns = each(knownRuns(), "runs that break well-known wrong cores", examiner::run);
+        Part knownRuns = each(KNOWN_RUNS, "runs that break well-known wrong cores", examiner::run);
         Part searches = () -> exam.searches().stream()
                 .flatMap(search -> report(
                         examiner.search(search, exam.hasPreVote()),
                         "all states within " + search.events() + " events, with " + search.subject())
                         .stream())
                 .findFirst();
-        Part randomRuns = each(
-                LongStream.range(0, RANDOM_RUNS).boxed().toList(),
-                "random runs",
-                seed -> examiner.runAtRandom(seed, exam.hasPreVote()));
+        Part randomRuns = each(SEEDS, "random runs", seed -> examiner.runAtRandom(seed, exam.hasPreVote()));
+        Part clients = () -> report(
+                examiner.findWrongAnswer(exam.hasPreVote()).or(() -> examiner.findOutage(exam.hasPreVote())),
+                "runs with clients, who get correct answers during and after faults");
         // The name of a failing test would give a bug away.
         return exercise.isBugHunt()
-                ? List.of(searches, knownRuns, randomRuns, scenarios, ownTests, otherTests)
-                : List.of(ownTests, otherTests, scenarios, knownRuns, searches, randomRuns);
+                ? List.of(searches, knownRuns, randomRuns, clients, scenarios, ownTests, otherTests, this::measure)
+                : List.of(ownTests, otherTests, scenarios, knownRuns, searches, randomRuns, clients, this::measure);
+    }
+
+    /** Notes the costs. A core fails here only if it stops or breaks a guarantee. */
+    private Optional<Failure> measure() {
+        for (Trial test : RuleTests.ofEfficiency()) {
+            Optional<Failure> failure = examiner.run(test);
+            if (failure.isPresent() && failure.get().symptom() != Symptom.FALSE_CLAIM) {
+                return failure;
+            }
+            failure.ifPresent(slower -> costs.add(slower.what()));
+        }
+        return Optional.empty();
     }
 
     private <T> Part each(List<T> trials, String kind, Function<T, Optional<Failure>> run) {
@@ -110,34 +140,5 @@ public final class Judge {
             progress.accept(passed);
         }
         return failure;
-    }
-
-    /** Those of a class are in the order of its source, which begins with the simplest. */
-    private static List<Trial.Test> tests() {
-        var tests = new ArrayList<Trial.Test>();
-        Template.tests()
-                .forEach((type, source) -> TEST.matcher(source)
-                        .results()
-                        .forEach(test -> tests.add(
-                                new Trial.Test(type, test.group(1), Objects.requireNonNullElse(test.group(2), "")))));
-        return tests;
-    }
-
-    private static List<Trial.Test> named(String name, List<Trial.Test> tests) {
-        List<Trial.Test> named = tests.stream()
-                .filter(test -> name.equals(test.type()) || name.equals(test.type() + "." + test.method()))
-                .toList();
-        if (named.isEmpty()) {
-            throw new IllegalStateException("the course names " + name + ", which is not among the rules' tests");
-        }
-        return named;
-    }
-
-    /** Among them is the paper's Figure 8, which is too long for a search of a few seconds. */
-    private static List<Trial> knownRuns() {
-        return Mistakes.ALL.stream()
-                .filter(mistake -> !mistake.example().isEmpty())
-                .<Trial>map(mistake -> new Trial.Run(mistake.example(), true))
-                .toList();
     }
 }

@@ -1,13 +1,35 @@
 package io.raftkv.raft.exercise.judge;
 
 import java.util.List;
-import java.util.Optional;
 
 /** What the judge says about a core. */
 public sealed interface Verdict {
 
-    /** It has passed everything. */
-    record Passed() implements Verdict {}
+    /** How a core is wrong. */
+    enum Kind {
+        /** It can lose, invent or repeat data, or breaks a rule that prevents that. */
+        UNSAFE("unsafe"),
+        /** It stops, or fails to do something that a cluster needs. It may be unsafe as well, but no trial has shown it. */
+        NO_PROGRESS("makes no progress");
+
+        private final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+
+        /** The words for a student. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /**
+     * No trial has found a bug.
+     *
+     * @param costs one sentence for each way in which the core is slower than the project's
+     */
+    record Passed(List<String> costs) implements Verdict {}
 
     /** It does not compile, or does what a core must not do. Each error begins with a file and a line. */
     record NotRunnable(List<String> errors) implements Verdict {}
@@ -21,36 +43,7 @@ public sealed interface Verdict {
      * @param where the test, scenario or run
      * @param promise what should have been true
      * @param what what happened instead
-     * @param story the steps up to the wrong one, or up to the failure if none is known; one sentence for each
-     * @param wrongStep the last step of the story, if it is known to be wrong
-     * @param printed the end of what the student's code has printed
-     * @param page the explorer's page that plays the run beside the student's code; empty if no server took a step
+     * @param inquiry finds out why, which takes some seconds more
      */
-    record Failed(
-            String where,
-            String promise,
-            String what,
-            List<String> story,
-            Optional<WrongStep> wrongStep,
-            String printed,
-            Optional<String> page)
-            implements Verdict {}
-
-    /**
-     * The first step in which a core does something else than the project's.
-     *
-     * @param position its position among all steps of the trial
-     * @param server the server that took it
-     * @param difference what the server did and a correct one would not, or the other way round, in sentences
-     * @param rule the rule for this step, with its source
-     * @param hasCause whether the first of {@code code} is known to be the cause
-     * @param code the methods to show beside it
-     */
-    record WrongStep(
-            int position,
-            long server,
-            List<String> difference,
-            String rule,
-            boolean hasCause,
-            List<Examiner.Excerpt> code) {}
+    record Failed(Kind kind, String where, String promise, String what, Inquiry inquiry) implements Verdict {}
 }

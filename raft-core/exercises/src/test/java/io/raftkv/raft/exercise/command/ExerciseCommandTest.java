@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Course;
 import io.raftkv.raft.exercise.course.Folder;
+import io.raftkv.raft.exercise.judge.CompiledCore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -36,7 +37,9 @@ class ExerciseCommandTest {
 
         Result wrong = run("check", "--no-open");
         assertThat(wrong.code()).isEqualTo(1);
-        assertThat(wrong.out()).contains("(P 5.4.1)", "Raft.java:", "onRequestVote", "failure.html");
+        assertThat(wrong.out())
+                .containsSubsequence(
+                        "✗ unsafe", "(P 5.4.1)", "Raft.java:", "onRequestVote", "failure.html", "harm.html");
         assertThat(folder.path().resolve("target/failure.html"))
                 .content()
                 .contains("/script> mine")
@@ -47,6 +50,7 @@ class ExerciseCommandTest {
         assertThat(right.code()).isZero();
         assertThat(right.out()).contains("Passed", "start bug-1");
         assertThat(folder.path().resolve("target/failure.html")).doesNotExist();
+        assertThat(folder.path().resolve("target/harm.html")).doesNotExist();
         assertThat(folder.path().resolve("target/comparison.html")).content().contains("&lt;b>mine");
 
         run("start", "log-matching");
@@ -63,6 +67,43 @@ class ExerciseCommandTest {
         assertThat(directory.resolve("log-matching/src/main/java/io/raftkv/raft/core/Candidate.java"))
                 .content()
                 .doesNotContain("write Candidate");
+    }
+
+    @Test
+    void serversAreNotStartedOnACoreThatIsIncomplete() {
+        run("start", "elections");
+
+        for (Result result : List.of(run("cluster", "--size", "5"), run("jepsen"))) {
+            assertThat(result.code()).isEqualTo(1);
+            assertThat(result.out()).contains("Candidate.start is not written yet");
+        }
+    }
+
+    @Test
+    void otherProgramsGetTheStudentsClassesAndTheirOwnArguments() throws IOException {
+        run("start", "elections");
+        Folder folder = solve(directory, VOTE);
+        var launch = new Launch(Path.of("home"), folder);
+        var compiled = CompiledCore.of(folder.core());
+
+        var cluster = launch.cluster(List.of("--size", "5"), folder.core(), compiled);
+        var jepsen = launch.jepsen(List.of("--seed", "7"), folder.core(), compiled);
+
+        assertThat(String.join(" ", cluster.command()))
+                .matches("home/kv-server/bin/cluster --data-dir=.*/target/cluster --page=.*/live.html --size 5");
+        assertThat(jepsen.command()).containsExactly("home/jepsen-lite/bin/jepsen-lite", "run", "--seed", "7");
+        assertThat(Path.of(cluster.environment().get("RAFTKV_CORE_CLASSES"), "io/raftkv/raft/core/Raft.class"))
+                .isNotEmptyFile();
+    }
+
+    @Test
+    void sessionsAreCutOutsideOfTheCoreAndMayBeMissingInAFolderOfAnEarlierRelease() throws IOException {
+        run("start", "elections");
+        Folder earlier = solve(directory, VOTE);
+        Files.delete(earlier.sourceOf("Sessions"));
+
+        assertThat(run("start", "retries").out()).contains("It passes", "session/Sessions.java:");
+        assertThat(run("check", "retries").out()).contains("Sessions.applyOnce is not written yet");
     }
 
     @Test

@@ -9,6 +9,8 @@ import io.raftkv.raft.exercise.course.Task;
 import io.raftkv.raft.exercise.course.Template;
 import io.raftkv.raft.scenario.script.Catalogue;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -18,9 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CutsTest {
 
-    private static final List<Task> TASKS = Course.EXERCISES.stream()
-            .flatMap(exercise -> exercise.tasks().stream())
-            .toList();
+    private static final List<Task> TASKS = Course.tasks();
 
     @Test
     void coreCompilesWithAllMethodsCutOut() throws IOException {
@@ -48,6 +48,19 @@ class CutsTest {
     @Test
     void noMethodBelongsToTwoExercises() {
         assertThat(TASKS).extracting(Task::name).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void brokenRulesAreThoseOfMethodsThatStudentsWrite() {
+        assertThat(TASKS).extracting(Task::name).containsAll(BrokenRules.methods());
+    }
+
+    @Test
+    void learningPathHasEachExercise() throws IOException {
+        assertThat(Files.readString(Path.of("../docs/learning-path.md")))
+                .contains(Course.EXERCISES.stream()
+                        .map(exercise -> "`" + exercise.name() + "`")
+                        .toList());
     }
 
     @Test

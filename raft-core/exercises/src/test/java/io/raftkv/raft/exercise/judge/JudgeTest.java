@@ -31,9 +31,15 @@ class JudgeTest {
             ? WrongSolution.ALL
             : List.of(
                     WrongSolution.VOTES_WITHOUT_LOGS,
+                    WrongSolution.RESETS_TIMER_ON_DENIAL,
                     WrongSolution.COMPARES_INDEX_ONLY,
+                    WrongSolution.CONFLICT_AT_FIRST_ENTRY_ONLY,
+                    WrongSolution.COMMITS_BEFORE_IT_RECONCILES,
                     WrongSolution.COUNTS_OLD_COPIES,
                     WrongSolution.ACKNOWLEDGES_EARLY);
+
+    static final List<LiteralSolution> LITERAL =
+            TRIES_ALL ? LiteralSolution.ALL : List.of(LiteralSolution.ONE_STEP_BACK);
 
     static final List<String> SOLVED = Course.EXERCISES.stream()
             .filter(exercise -> TRIES_ALL || exercise.name().equals("persistence"))
@@ -49,21 +55,89 @@ class JudgeTest {
     @ParameterizedTest
     @FieldSource("SOLVED")
     void projectsOwnCodePasses(String exercise) throws IOException {
-        assertThat(check(Course.named(exercise), Core.ofProject())).isEqualTo(new Verdict.Passed());
+        assertThat(check(Course.named(exercise), Core.ofProject())).isEqualTo(new Verdict.Passed(List.of()));
     }
 
     @ParameterizedTest
     @FieldSource("WRONG")
     void wrongSolutionIsShownWithItsRuleAndItsMethod(WrongSolution wrong) throws IOException {
         Exercise exercise = Course.named(wrong.exercise());
-        var step = failed(check(exercise, writtenByAStudent(exercise, wrong.core())))
-                .wrongStep()
-                .orElseThrow();
+        var failed = failed(check(exercise, writtenByAStudent(exercise, wrong.core())));
+        var explanation = failed.inquiry().explain();
 
-        assertThat(step.hasCause()).isTrue();
-        assertThat(step.rule()).contains(wrong.rule());
-        assertThat(step.code().getFirst().type() + "." + step.code().getFirst().method())
-                .isEqualTo(wrong.method());
+        assertThat(explanation.cause().map(Core.Method::fullName)).contains(wrong.method());
+        assertThat(explanation.rule()).contains(wrong.rule());
+        assertThat(failed.what()).doesNotContainPattern("\\dL\\b|expected: ");
+    }
+
+    @ParameterizedTest
+    @FieldSource("LITERAL")
+    void literalSolutionPassesWithItsCosts(LiteralSolution literal) throws IOException {
+        assertThat(check(Course.named(literal.exercise()), literal.in(Core.ofProject())))
+                .isInstanceOfSatisfying(
+                        Verdict.Passed.class,
+                        passed -> assertThat(passed.costs())
+                                .zipSatisfy(
+                                        literal.costs(),
+                                        (cost, part) -> assertThat(cost).contains(part)));
+    }
+
+    @Test
+    void slowerMethodIsNotTakenForTheWrongOne() throws IOException {
+        Exercise exercise = Course.named("log-matching");
+        Core core = LiteralSolution.ONE_STEP_BACK.in(WrongSolution.CONFLICT_AT_FIRST_ENTRY_ONLY.core());
+
+        assertThat(explained(check(exercise, core)).cause().map(Core.Method::fullName))
+                .contains("Log.reconcile");
+    }
+
+    @Test
+    void firstOfTwoWrongMethodsIsNamed() throws IOException {
+        Core core = Core.ofProject()
+                .with(List.of(
+                        ofCore("core.Follower", "raft.now() < electionDeadline", "raft.now() <= electionDeadline"),
+                        ofCore("core.Candidate", "return new Candidate(raft.newElectionDeadline());", "return null;")));
+
+        assertThat(explained(check(ELECTIONS, core)).cause().map(Core.Method::fullName))
+                .contains("Follower.onTick");
+    }
+
+    @Test
+    void commitByCountingAndAForgottenVoteEachLoseAnAcknowledgedWrite() throws IOException {
+        for (var wrong : List.of(WrongSolution.COUNTS_OLD_COPIES, WrongSolution.FORGETS_VOTE)) {
+            var failed = failed(check(Course.named(wrong.exercise()), wrong.core()));
+
+            assertThat(failed.kind()).isEqualTo(Verdict.Kind.UNSAFE);
+            assertThat(failed.inquiry().harm().orElseThrow().what())
+                    .startsWith("the client was told that x=1 is stored; here it disappears");
+        }
+    }
+
+    @Test
+    void coreThatNeverElectsALeaderMakesNoProgress() throws IOException {
+        var failed = failed(checkCounting("if (true) return this;"));
+
+        assertThat(failed.kind()).isEqualTo(Verdict.Kind.NO_PROGRESS);
+        assertThat(failed.inquiry().harm().orElseThrow().what()).contains("no leader is elected");
+    }
+
+    @Test
+    void filmOfALongTrialIsCut() {
+        var trial = new Trial.Test("DiskFaultsTest", "serverWithAHungDiskKeepsNobodyFromElectingALeader", "", false);
+        var film = CompiledCore.OF_PROJECT.examiner().film(trial, List.of());
+
+        assertThat(film.isCut()).isTrue();
+        assertThat(film.steps()).hasSizeLessThan(5_000);
+    }
+
+    @Test
+    void serverThatKeepsSendingItselfMessagesIsStopped() throws IOException {
+        Core core = Core.ofProject()
+                .with(List.of(ofCore(
+                        "core.PreCandidate", "if (response.voteGranted()) {", "raft.send(response); if (false) {")));
+
+        assertThat(CompiledCore.of(core).examiner().run(new Trial.Run("3.t1", true)))
+                .hasValueSatisfying(failure -> assertThat(failure.what()).contains("never come to rest"));
     }
 
     @Test
@@ -89,14 +163,17 @@ class JudgeTest {
 
         assertThat(failed.where()).startsWith("a run of");
         assertThat(failed.promise()).containsAnyOf("Figure 3", "Linearizable reads");
-        assertThat(failed.wrongStep()).isEmpty();
-        assertThat(failed.page()).isPresent();
+        assertThat(failed.kind()).isEqualTo(Verdict.Kind.UNSAFE);
+        var explanation = failed.inquiry().explain();
+        assertThat(explanation.wrongStep()).isEmpty();
+        assertThat(explanation.cause()).isEmpty();
+        assertThat(explanation.page()).isPresent();
     }
 
     /** It names no rules, sends in another order, and draws more random numbers, which changes all later timeouts. */
     @Test
     void correctSolutionInAnotherStylePasses() throws IOException {
-        assertThat(check(ELECTIONS, inAnotherStyle())).isEqualTo(new Verdict.Passed());
+        assertThat(check(ELECTIONS, inAnotherStyle())).isEqualTo(new Verdict.Passed(List.of()));
     }
 
     @Test
@@ -106,7 +183,7 @@ class JudgeTest {
                         "core.Follower",
                         "raft.mayStand() ? raft.campaign() : becomeFollower(raft)",
                         "raft.campaign()")));
-        var step = failed(check(ELECTIONS, core)).wrongStep().orElseThrow();
+        var step = explained(check(ELECTIONS, core)).wrongStep().orElseThrow();
 
         assertThat(step.code().getFirst().type()).isEqualTo("Follower");
         assertThat(step.difference().getFirst()).contains("becomes pre-candidate");
@@ -116,9 +193,8 @@ class JudgeTest {
     void methodThatLeavesAWrongValueBehindIsNamedAlthoughItRanEarlier() throws IOException {
         Exercise transfer = Course.named("leadership-transfer");
         Core core = writtenByAStudent(transfer, Core.ofProject().with(Mistakes.LEASE_AFTER_TRANSFER.changes()));
-        var step = failed(check(transfer, core)).wrongStep().orElseThrow();
+        var step = explained(check(transfer, core)).wrongStep().orElseThrow();
 
-        assertThat(step.hasCause()).isTrue();
         assertThat(step.code().getFirst().method()).isEqualTo("advance");
     }
 
@@ -152,7 +228,7 @@ class JudgeTest {
                 failed(checkCounting("System.out.println(\"from \" + response.from()); int[] none = {}; none[0]++;"));
 
         assertThat(failed.what()).containsPattern("throws ArrayIndexOutOfBoundsException .* at Candidate.java:\\d+");
-        assertThat(failed.printed().lines()).containsExactly("from 1");
+        assertThat(failed.inquiry().explain().printed().lines()).containsExactly("from 1");
     }
 
     @Test
@@ -200,6 +276,10 @@ class JudgeTest {
 
     private static Verdict check(Exercise exercise, Core core) throws IOException {
         return Judge.check(exercise, core, passed -> {});
+    }
+
+    private static Explanation explained(Verdict verdict) throws IOException {
+        return failed(verdict).inquiry().explain();
     }
 
     private static Verdict.Failed failed(Verdict verdict) {

@@ -7,7 +7,7 @@ import io.raftkv.raft.mistake.Replacement;
 import java.util.List;
 
 /**
- * A solution with a typical misunderstanding.
+ * A model-written solution with a typical misunderstanding.
  *
  * @param exercise the name of the exercise
  * @param misunderstanding what the student does, as the page for teachers lists it
@@ -43,7 +43,113 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
             "A message waits for the disk",
             Mistakes.ACKNOWLEDGES_EARLY);
 
+    static final WrongSolution FORGETS_VOTE = of(
+            "restart", "forgets the vote", "Raft.recover", "the term and the vote", "votedFor = state.votedFor();", "");
+    static final WrongSolution RESETS_TIMER_ON_DENIAL = of(
+            "elections",
+            "resets the election timer when it denies a vote",
+            "Raft.onRequestVote",
+            "resets a follower's election timer",
+            "            return role;\n",
+            "return role instanceof Follower ? role.becomeFollower(this) : role;");
+    static final WrongSolution CONFLICT_AT_FIRST_ENTRY_ONLY = of(
+            "log-matching",
+            "looks for a conflict only at the request's first entry",
+            "Log.reconcile",
+            "an entry conflicts: delete it",
+            "if (contains(entry.position())) {",
+            "if (contains(entry.position()) || (entry != entries.getFirst() && entry.index() <= lastIndex)) {");
+    static final WrongSolution COMMITS_BEFORE_IT_RECONCILES = new WrongSolution(
+            "log-matching",
+            "commits before it has stored the request's entries",
+            "Follower.onAppendEntries",
+            "commits only entries that match",
+            List.of(
+                    Replacement.ofCore(
+                            "core.Follower", "followCommitIndex(request.leaderCommit(), lastNewIndex, raft);", ""),
+                    Replacement.ofCore("core.Follower", "raft.log().reconcile(", """
+                            long covered = request.prevLog().index() + request.entries().size();
+                            followCommitIndex(request.leaderCommit(), Math.min(covered, raft.log().lastIndex()), raft);
+                            raft.log().reconcile(""")));
+
     static final List<WrongSolution> ALL = List.of(
+            RESETS_TIMER_ON_DENIAL,
+            of(
+                    "elections",
+                    "does not answer when it denies a vote",
+                    "Raft.onRequestVote",
+                    "answers each candidate",
+                    "Rule.DENY_SECOND_VOTE);\n            send(request.denied(currentTerm));",
+                    "Rule.DENY_SECOND_VOTE);"),
+            of(
+                    "higher-term",
+                    "adopts a higher term but keeps its role",
+                    "Raft.receive",
+                    "adopt it and become a follower",
+                    "role = role.onHigherTerm(this);",
+                    ""),
+            of(
+                    "higher-term",
+                    "drops the message that has brought a higher term",
+                    "Raft.receive",
+                    "also the one that has brought that term",
+                    "role = role.onHigherTerm(this);",
+                    "role = role.onHigherTerm(this); return;"),
+            of(
+                    "higher-term",
+                    "handles messages of an earlier term",
+                    "Raft.receive",
+                    "an earlier term: reject",
+                    "if (message.term() < currentTerm) {",
+                    "if (false) {"),
+            of(
+                    "higher-term",
+                    "resets the election timer in every new term",
+                    "Follower.onHigherTerm",
+                    "resets a follower's election timer",
+                    "next.electionDeadline = electionDeadline;",
+                    ""),
+            CONFLICT_AT_FIRST_ENTRY_ONLY,
+            of(
+                    "log-matching",
+                    "deletes from the request's first entry on if any entry conflicts",
+                    "Log.reconcile",
+                    "only if it conflicts",
+                    "truncate(entry.index(), effects);",
+                    "truncate(entries.getFirst().index(), effects); reconcile(entries, effects); if (true) return;"),
+            COMMITS_BEFORE_IT_RECONCILES,
+            of(
+                    "log-matching",
+                    "resets the election timer only for requests that it accepts",
+                    "Follower.onAppendEntries",
+                    "whenever it hears from its leader",
+                    "hearFrom(request.from(), raft);\n\n",
+                    "if (raft.log().contains(request.prevLog())) hearFrom(request.from(), raft);"),
+            ofSessions(
+                    "runs a retry again",
+                    "applyOnce",
+                    "higher than every earlier one",
+                    "last.sequence() >= sequence",
+                    "last.sequence() > sequence"),
+            ofSessions(
+                    "recognizes only the latest request",
+                    "applyOnce",
+                    "higher than every earlier one",
+                    "last.sequence() >= sequence",
+                    "last.sequence() == sequence"),
+            ofSessions(
+                    "loses the sessions with a snapshot",
+                    "restore",
+                    "exactly the sessions of that snapshot",
+                    "lastAnswers.putAll(snapshot);",
+                    ""),
+            of(
+                    "retries",
+                    "appends a forwarded proposal that arrives twice",
+                    "ForwardedOnce.isNew",
+                    "the highest so far",
+                    "highest.put(run, number);",
+                    ""),
             VOTES_WITHOUT_LOGS,
             of(
                     "elections",
@@ -91,7 +197,7 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "commit-rule",
                     "lets a follower commit beyond what the request covers",
                     "Follower.followCommitIndex",
-                    "min(leaderCommit, last new entry)",
+                    "only as far as this request has shown",
                     "Math.min(leaderCommit, lastNewIndex)",
                     "Math.min(leaderCommit, raft.log().lastIndex())"),
             ACKNOWLEDGES_EARLY,
@@ -107,13 +213,7 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "Message.isSentWhenDurable",
                     "A message waits for the disk",
                     Mistakes.VOTE_NOT_FORCED),
-            of(
-                    "restart",
-                    "forgets the vote",
-                    "Raft.recover",
-                    "the term and the vote",
-                    "votedFor = state.votedFor();",
-                    ""),
+            FORGETS_VOTE,
             of(
                     "restart",
                     "takes every entry on disk for committed",
@@ -125,14 +225,14 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "restart",
                     "lets a new leader wait for a client before it appends anything",
                     "Leader.start",
-                    "start the term with an entry",
+                    "appends an entry of its own term at once",
                     "leader.append(openingEntry(raft), raft);",
                     ""),
             of(
                     "pre-vote",
                     "uses up the vote for a pre-vote",
                     "Raft.onPreVote",
-                    "it would get the vote",
+                    "a pre-vote changes nothing",
                     "fired(upToDate ? Rule.PROMISE_VOTE : Rule.REFUSE_PROMISE);",
                     "if (upToDate && votedFor == 0) { vote(request.from()); }"),
             of(
@@ -198,7 +298,7 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "members",
                     "changes the voters without a joint configuration",
                     "MembershipChanges.begin",
-                    "append C_old,new",
+                    "begins with the joint configuration",
                     Mistakes.NO_JOINT_CONFIGURATION),
             of(
                     "members",
@@ -217,7 +317,7 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "leadership-transfer",
                     "never gives a transfer up",
                     "LeadershipTransfer.tick",
-                    "continue to lead",
+                    "ends exactly at its deadline",
                     "if (raft.now() >= deadline) {",
                     "if (false) {"),
             of(
@@ -237,6 +337,12 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
     private static WrongSolution of(
             String exercise, String misunderstanding, String method, String rule, Mistake mistake) {
         return new WrongSolution(exercise, misunderstanding, method, rule, mistake.changes());
+    }
+
+    private static WrongSolution ofSessions(
+            String misunderstanding, String method, String rule, String correct, String wrong) {
+        var change = Replacement.ofCore("scenario.session.Sessions", correct, wrong);
+        return new WrongSolution("retries", misunderstanding, "Sessions." + method, rule, List.of(change));
     }
 
     Core core() {
