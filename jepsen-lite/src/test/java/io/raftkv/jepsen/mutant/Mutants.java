@@ -165,10 +165,11 @@ final class Mutants {
                             "found = cursor.seek(VersionKey.newestUpTo(candidate, revision));",
                             "found = cursor.seek(VersionKey.afterAllVersions(candidate));")),
             Mutant.of(
-                    "a transaction compares only the first key of an interval",
-                    Trial.of("store", "none"),
-                    1,
-                    ofServer("mvcc.TxnCompare", "} while (scan.next());", "} while (false);")),
+                            "a transaction compares only the first key of an interval",
+                            Trial.of("store", "none"),
+                            3,
+                            ofServer("mvcc.TxnCompare", "} while (scan.next());", "} while (false);"))
+                    .foundBy(2),
             Mutant.of(
                     "the compacted revision itself can no longer be read",
                     Trial.of("store", "none"),
@@ -233,7 +234,7 @@ final class Mutants {
                                     "watch.Deliveries",
                                     "open.cancelCompacted(watch, compactedRevision);",
                                     "watch.moveTo(compactedRevision); behind.add(watch);"))
-                    .foundBy(10),
+                    .foundBy(5),
             // Leases.
             Mutant.of(
                     "followers do not count the time of a lease anew when it is renewed (lease ends early after a"
