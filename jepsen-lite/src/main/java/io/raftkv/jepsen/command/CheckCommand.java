@@ -1,8 +1,11 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.checker.AppendChecker;
+import io.raftkv.jepsen.checker.ConsistencyModel;
 import io.raftkv.jepsen.checker.Limits;
 import io.raftkv.jepsen.checker.Linearizability;
 import io.raftkv.jepsen.checker.LinearizabilityChecker;
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.HistoryFile;
 import io.raftkv.jepsen.history.HistoryFormat;
@@ -11,6 +14,7 @@ import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Model;
 import io.raftkv.jepsen.model.Models;
 import io.raftkv.jepsen.model.UnsuitableEventException;
+import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.trace.RaftTrace;
 import io.raftkv.raft.playback.ExplorerPage;
 import java.io.IOException;
@@ -33,6 +37,7 @@ import picocli.CommandLine.Parameters;
                 + " recording of one cluster, which may be in several files.")
 final class CheckCommand extends Subcommand {
     private static final String RAFT_TRACE = "raft-trace";
+    private static final List<String> OF_TRANSACTIONS = List.of("list-append", "rw-register");
 
     @Option(
             names = "--format",
@@ -44,9 +49,17 @@ final class CheckCommand extends Subcommand {
     @Option(
             names = "--model",
             paramLabel = "NAME",
-            description = "Model of the store: register, cas-register, kv-append, mvcc, lock, queue or set."
-                    + " Required, except for raft-trace.")
+            description = "Model of the store: register, cas-register, kv-append, mvcc, lock, queue or set; for Elle's"
+                    + " transactions, list-append or rw-register. Required, except for raft-trace.")
     private @Nullable String model;
+
+    @Option(
+            names = "--consistency-models",
+            paramLabel = "MODEL",
+            description =
+                    "For transactions: strict-serializable (default), serializable, snapshot-isolation, read-committed"
+                            + " or read-uncommitted.")
+    private @Nullable String consistency;
 
     @Option(
             names = "--time-limit",
@@ -80,11 +93,20 @@ final class CheckCommand extends Subcommand {
             throw badUsage("there is no format \"" + format + "\", only " + HistoryFormat.names() + ", " + RAFT_TRACE);
         }
         if (model == null) {
-            throw badUsage("--format " + format + " needs --model, one of " + Models.names());
+            throw badUsage("--format " + format + " needs --model, one of " + models());
+        }
+        if (OF_TRANSACTIONS.contains(model)) {
+            var checker = transactionChecker();
+            return files.stream()
+                    .mapToInt(file -> checkTransactions(file, knownFormat, checker))
+                    .max()
+                    .orElseThrow();
+        } else if (consistency != null) {
+            throw badUsage("--consistency-models applies only to the models " + String.join(" and ", OF_TRANSACTIONS));
         }
         Model<?> knownModel = Models.named(model);
         if (knownModel == null) {
-            throw badUsage("there is no model \"" + model + "\", only " + Models.names());
+            throw badUsage("there is no model \"" + model + "\", only " + models());
         }
         var checker = new LinearizabilityChecker(knownModel, limits());
         int worst = JepsenLite.GOOD;
@@ -94,6 +116,45 @@ final class CheckCommand extends Subcommand {
             worst = Math.max(worst, code);
         }
         return worst;
+    }
+
+    /** The names that {@code --model} accepts. */
+    static String models() {
+        return Models.names() + ", " + String.join(", ", OF_TRANSACTIONS);
+    }
+
+    private AppendChecker transactionChecker() {
+        try {
+            var promised = consistency == null
+                    ? ConsistencyModel.STRICT_SERIALIZABLE
+                    : NodeProgram.parse(ConsistencyModel.class, "--consistency-models", consistency);
+            return "list-append".equals(model) ? new AppendChecker(promised) : AppendChecker.ofRegisters(promised);
+        } catch (IllegalArgumentException wrong) {
+            throw badUsage(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private int checkTransactions(String name, HistoryFormat knownFormat, AppendChecker checker) {
+        long begun = System.nanoTime();
+        try {
+            HistoryFile file = knownFormat.read(Path.of(name));
+            Verdict verdict;
+            try {
+                verdict = checker.check(file.history());
+            } catch (UnsuitableEventException e) {
+                throw file.unsuitable(e.event(), e.expected());
+            }
+            out().println(name + "\t" + verdict.conclusion() + "\t"
+                    + file.history().operations().size() + "\t"
+                    + Duration.ofNanos(System.nanoTime() - begun).toMillis());
+            if (explain && !(verdict instanceof Verdict.Valid)) {
+                err().println(name + ": " + verdict.explanation());
+            }
+            return JepsenLite.exitCode(verdict.conclusion());
+        } catch (IOException | InvalidPathException e) {
+            err().println("jepsen-lite check: " + SavedRuns.reason(name, e));
+            return JepsenLite.UNKNOWN;
+        }
     }
 
     private int checkRaftTrace() {

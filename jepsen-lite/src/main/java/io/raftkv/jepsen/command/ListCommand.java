@@ -1,6 +1,5 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.jepsen.model.Models;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
@@ -31,7 +30,7 @@ final class ListCommand extends Subcommand {
         out().println();
         out().println("Nemeses for programs: " + String.join(", ", NodeWorld.nemeses()));
         out().println();
-        out().println("Models of check: " + Models.names());
+        out().println("Models of check: " + CheckCommand.models());
         return JepsenLite.GOOD;
     }
 

@@ -29,7 +29,8 @@ final class NodeFlags {
             "--key-count",
             "--max-txn-length",
             "--max-writes-per-key",
-            "--log-stderr");
+            "--log-stderr",
+            "--log-net-send");
 
     @Option(
             names = {"--node", "--bin"},
@@ -104,6 +105,15 @@ final class NodeFlags {
     @Option(names = "--log-stderr", description = "print the program's standard error after each run")
     private boolean printsLogs;
 
+    @Option(
+            names = {"--log-net-send", "--log-net-recv"},
+            description = "print the program's messages after each run")
+    private boolean[] printsMessages = {};
+
+    boolean printsMessages() {
+        return printsMessages.length > 0;
+    }
+
     boolean printsLogs() {
         return printsLogs;
     }
@@ -114,7 +124,7 @@ final class NodeFlags {
      * @throws IllegalArgumentException if a flag is wrong; the message names it and its possible values
      */
     @Nullable
-    NodeProgram program(List<String> commandLine) {
+    NodeProgram program(List<String> commandLine, TestFlags test) {
         if (command == null) {
             if (!arguments.isEmpty()) {
                 throw new IllegalArgumentException(
@@ -132,7 +142,7 @@ final class NodeFlags {
         return new NodeProgram(
                 words,
                 isInMemory,
-                firstNode != null ? firstNode : isOfMaelstrom ? 0 : 1,
+                firstNode != null ? firstNode : test.firstNamedNode().orElse(isOfMaelstrom ? 0 : 1),
                 new Latency(
                         meanLatency(), NodeProgram.parse(Latency.Distribution.class, "--latency-dist", distribution)),
                 Duration.ofMillis(Math.round(1e3 * faultInterval)),
@@ -143,7 +153,8 @@ final class NodeFlags {
                 share(),
                 keyCount,
                 maxTxnLength,
-                maxWritesPerKey);
+                maxWritesPerKey,
+                test.rateShare());
     }
 
     private Duration meanLatency() {

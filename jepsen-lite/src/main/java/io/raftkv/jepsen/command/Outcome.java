@@ -9,12 +9,15 @@ import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestResult;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The result of a run, for the terminal and for the exit code. */
 record Outcome(TestResult result) {
 
     private static final int LAST_FAULTS = 12;
+
+    private static final Pattern SERVER = Pattern.compile("\\bS(\\d{1,3})\\b");
 
     String word() {
         return result.conclusion().toString();
@@ -70,12 +73,15 @@ record Outcome(TestResult result) {
                 .orElse(events.isEmpty() ? 0 : events.getLast().timeNanos());
         var come = result.schedule().until(Duration.ofNanos(seen)).steps();
         int earlier = Math.max(0, come.size() - LAST_FAULTS);
-        out.println(
-                come.isEmpty() ? "faults until then: none" : "faults until then (S1 is " + program.nodeName(0) + "):");
+        out.println(come.isEmpty() ? "faults until then: none" : "faults until then:");
         if (earlier > 0) {
             out.println("  " + earlier + " earlier steps, which schedule.txt of --report lists");
         }
-        come.stream().skip(earlier).forEach(step -> out.println("  " + step));
+        come.stream()
+                .skip(earlier)
+                .map(step -> SERVER.matcher(step.toString())
+                        .replaceAll(id -> program.nodeName(Integer.parseInt(id.group(1)) - 1)))
+                .forEach(step -> out.println("  " + step));
     }
 
     private void printAllFaults(PrintWriter out) {

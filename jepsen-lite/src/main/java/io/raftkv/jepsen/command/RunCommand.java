@@ -1,11 +1,13 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.node.NodeDraw;
+import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessWorld;
+import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Plan;
@@ -145,6 +147,11 @@ final class RunCommand extends Subcommand {
             long begin = System.nanoTime();
             World where = worlds.apply(Plan.of(test, flags.scheduleOf(test)));
             TestResult result = files.run(where);
+            if (nodeFlags.printsMessages()
+                    && where instanceof ReplayableWorld done
+                    && done.retelling() instanceof NodeResult nodes) {
+                nodes.messageLines().forEach(out()::println);
+            }
             new Outcome(result).printSummary(out(), (System.nanoTime() - begin) / 1e9);
             if (run == runs && result.isGood() && test.program() != null) {
                 result.findings()
@@ -160,7 +167,7 @@ final class RunCommand extends Subcommand {
     private @Nullable NodeProgram program() {
         NodeProgram program;
         try {
-            program = nodeFlags.program(command().getParseResult().originalArgs());
+            program = nodeFlags.program(command().getParseResult().originalArgs(), flags);
         } catch (IllegalArgumentException wrong) {
             throw badUsage(String.valueOf(wrong.getMessage()));
         }

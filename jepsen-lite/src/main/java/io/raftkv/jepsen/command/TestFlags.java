@@ -9,8 +9,13 @@ import io.raftkv.jepsen.run.TestSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,6 +28,9 @@ final class TestFlags {
 
     /** Most programs run in real time, so their tests are shorter than others. */
     private static final Duration TIME_OF_PROGRAMS = Duration.ofSeconds(20);
+
+    /** Maelstrom's default number of nodes, and of requests a second. */
+    private static final int OF_MAELSTROM = 5;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
@@ -47,8 +55,9 @@ final class TestFlags {
             names = {"--nodes", "--node-count"},
             defaultValue = "3",
             paramLabel = "N",
-            description = "number of servers (default: ${DEFAULT-VALUE})")
-    private int nodes;
+            description =
+                    "number of servers, or for a program their names, such as n1,n2 (default: ${DEFAULT-VALUE}; in 'test' of a program 5)")
+    private String nodes = "";
 
     @Option(
             names = {"--clients", "--concurrency"},
@@ -62,8 +71,9 @@ final class TestFlags {
             names = "--rate",
             defaultValue = "100",
             paramLabel = "N",
-            description = "operations per second of all clients together (default: ${DEFAULT-VALUE})")
-    private int rate;
+            description =
+                    "operations per second of all clients together (default: ${DEFAULT-VALUE}; in 'test' of a program 5)")
+    private double rate;
 
     @Option(
             names = "--time",
@@ -79,7 +89,8 @@ final class TestFlags {
             names = "--seed",
             defaultValue = "1",
             paramLabel = "N",
-            description = "determines all random choices (default: ${DEFAULT-VALUE})")
+            description =
+                    "determines all random choices (default: ${DEFAULT-VALUE}; in 'test' of a program with faults, a new one each time)")
     private long seed;
 
     @Option(
@@ -123,23 +134,71 @@ final class TestFlags {
      */
     TestSpec first(@Nullable NodeProgram program, int running) {
         try {
-            int servers = running == 0 ? nodes : running;
             boolean isUsual = program == null;
+            boolean isOfMaelstrom = !isUsual && isCalledTest();
+            int servers =
+                    running != 0 ? running : isOfMaelstrom && !isGiven("--nodes") ? OF_MAELSTROM : nodeCount(isUsual);
+            if (isUsual && rate != Math.rint(rate)) {
+                throw new IllegalArgumentException(
+                        "--rate is " + rate + ", but must be a whole number, except with --node");
+            }
+            int wholeRate = isOfMaelstrom && !isGiven("--rate")
+                    ? OF_MAELSTROM
+                    : !isUsual && rate == 0 ? 1 : (int) Math.ceil(rate);
             return new TestSpec(
                     workload,
                     nemesis == null ? "none" : nemesis.replace(',', '+'),
                     servers,
-                    Math.max(Quantities.clients(clients, servers), isUsual || isGiven("--clients") ? 0 : servers),
-                    rate,
+                    isOfMaelstrom && !isGiven("--clients")
+                            ? servers
+                            : Math.max(
+                                    Quantities.clients(clients, servers),
+                                    isUsual || isGiven("--clients") ? 0 : servers),
+                    wholeRate,
                     isGiven("--time-limit")
                             ? Duration.ofSeconds(timeLimit)
                             : isUsual || isGiven("--time") ? time : TIME_OF_PROGRAMS,
-                    seed,
+                    isOfMaelstrom && nemesis != null && !isGiven("--seed")
+                            ? ThreadLocalRandom.current().nextLong(1, 1_000_000)
+                            : seed,
                     Conditions.parse(conditions),
                     program);
         } catch (IllegalArgumentException wrong) {
             throw badUsage(wrong.getMessage());
         }
+    }
+
+    /** Under this name, the defaults for programs are Maelstrom's. */
+    private boolean isCalledTest() {
+        return spec.commandLine().getParseResult().originalArgs().stream()
+                .filter(word -> word.equals("run") || word.equals("test"))
+                .findFirst()
+                .equals(Optional.of("test"));
+    }
+
+    private int nodeCount(boolean needsNumber) {
+        if (nodes.matches("-?\\d{1,9}")) {
+            return Integer.parseInt(nodes);
+        }
+        List<String> names = List.of(nodes.split("\\s*,\\s*", -1));
+        int first = firstNamedNode().orElse(-1);
+        if (needsNumber
+                || first < 0
+                || !IntStream.range(0, names.size()).allMatch(i -> names.get(i).equals("n" + (first + i)))) {
+            throw new IllegalArgumentException("--nodes is '" + nodes
+                    + "', but must be a number, or for a program names in order from n0 or n1, such as n1,n2");
+        }
+        return names.size();
+    }
+
+    /** The number in the first name of {@code --nodes}, if that flag gives names. */
+    OptionalInt firstNamedNode() {
+        return nodes.matches("n[01](\\s*,.*)?") ? OptionalInt.of(nodes.charAt(1) - '0') : OptionalInt.empty();
+    }
+
+    /** The part of the next whole rate that {@code --rate} asks for. */
+    double rateShare() {
+        return rate > 0 ? rate / Math.ceil(rate) : 0;
     }
 
     Schedule scheduleOf(TestSpec test) {

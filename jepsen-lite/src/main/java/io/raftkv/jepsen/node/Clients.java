@@ -100,10 +100,13 @@ final class Clients {
         if (at >= spec.time().toNanos()) {
             return;
         }
+        double share = requireNonNull(spec.program()).rateShare();
+        long place = turn * spec.clients() + number;
+        boolean isTaken = Math.round((place + 1) * share) > Math.round(place * share);
         events.at(at, () -> {
             var client = working.get(number);
-            if (!client.process.waits() && plan.operations().include(new Operations.Start(at, number))) {
-                var request = workload.next(new NodeWorkload.Turn(number, turn * spec.clients() + number, random));
+            if (isTaken && !client.process.waits() && plan.operations().include(new Operations.Start(at, number))) {
+                var request = workload.next(new NodeWorkload.Turn(number, place, random));
                 send(client, request, outcome -> {});
             }
             planTurn(number, turn + 1);
@@ -116,19 +119,22 @@ final class Clients {
      */
     List<Node> readFinally() {
         var answered = new ArrayList<Node>();
-        readers.forEach(reader ->
-                readFinally(reader, workload.finalRequests(reader.node.name()).iterator(), answered));
+        for (Client reader : readers) {
+            var requests = workload.finalRequests(reader.node.name()).iterator();
+            askAll(reader, requests, () -> askAll(reader, workload.followUps(), () -> answered.add(reader.node)));
+        }
         return answered;
     }
 
-    private void readFinally(Client reader, Iterator<NodeRequest> requests, List<Node> answered) {
+    /** Sends one request after another, and runs {@code then} if all have succeeded. */
+    private void askAll(Client reader, Iterator<NodeRequest> requests, Runnable then) {
         if (!requests.hasNext()) {
-            answered.add(reader.node);
+            then.run();
             return;
         }
         send(reader, requests.next(), outcome -> {
             if (outcome == EventType.OK) {
-                readFinally(reader, requests, answered);
+                askAll(reader, requests, then);
             }
         });
     }

@@ -30,6 +30,19 @@ final class EventQueue {
 
     private long polledAt = origin;
 
+    private long slip;
+    private boolean isExcused;
+
+    /** How many nanoseconds the run has lost against the real clock, because the machine did not keep up. */
+    long slip() {
+        return slip;
+    }
+
+    /** The time since the last event was spent on purpose, such as for starting a node, and is no {@link #slip}. */
+    void excusePause() {
+        isExcused = true;
+    }
+
     long now() {
         return now;
     }
@@ -66,7 +79,10 @@ final class EventQueue {
     private boolean isDue(Runnable poll) {
         long real = System.nanoTime();
         // Keeps the real clock between now and just after the next event.
+        long before = origin;
         origin = Math.clamp(origin, real - planned.element().at() - MAX_LAG_NANOS, real - now);
+        slip += isExcused ? 0 : Math.max(0, origin - before);
+        isExcused = false;
         if (real - polledAt >= POLL_NANOS) {
             polledAt = real;
             now = Math.min(real - origin, planned.element().at());

@@ -2,10 +2,17 @@ package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.KafkaChecker;
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.run.NodeProgram;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -16,6 +23,11 @@ final class KafkaWorkload implements NodeWorkload {
 
     /** For each client and key, the offset of the last message that it has polled. */
     private final Map<Integer, Map<String, Long>> polled = new HashMap<>();
+
+    /** For each key, the offsets of acknowledged messages, and those that a poll has returned. */
+    private final Map<String, TreeSet<Long>> acknowledged = new TreeMap<>();
+
+    private final Map<String, Set<Long>> returned = new HashMap<>();
 
     KafkaWorkload(NodeProgram program) {
         keys = new Keys(program, 4, 64);
@@ -30,7 +42,10 @@ final class KafkaWorkload implements NodeWorkload {
             String key = "" + keys.toWrite(turn);
             long message = turn.number();
             var body = Body.of("send", "key", key, "msg", message);
-            return new NodeRequest("send", key, message, body, answer -> answer.number("offset"));
+            return new NodeRequest("send", key, message, body, answer -> {
+                acknowledged.computeIfAbsent(key, none -> new TreeSet<>()).add(answer.number("offset"));
+                return answer.number("offset");
+            });
         }
         if (kind == 4) {
             var body = Body.of("list_committed_offsets", "keys", List.copyOf(some));
@@ -42,11 +57,11 @@ final class KafkaWorkload implements NodeWorkload {
             return NodeRequest.of("commit_offsets", null, offsets, Body.of("commit_offsets", "offsets", offsets));
         }
         some.forEach(key -> offsets.put(key, seen.getOrDefault(key, -1L) + 1));
-        return poll(offsets, seen);
+        return poll("poll", offsets, seen);
     }
 
-    private static NodeRequest poll(Map<String, Long> offsets, Map<String, Long> seen) {
-        return new NodeRequest("poll", null, offsets, Body.of("poll", "offsets", offsets), answer -> {
+    private NodeRequest poll(String function, Map<String, Long> offsets, Map<String, Long> seen) {
+        return new NodeRequest(function, null, offsets, Body.of("poll", "offsets", offsets), answer -> {
             var logs = new Body(answer.object("msgs"));
             var result = new HashMap<String, List<?>>();
             for (Object name : logs.fields().keySet()) {
@@ -59,6 +74,7 @@ final class KafkaWorkload implements NodeWorkload {
                         throw logs.wrong(key, "pairs of an offset and a message");
                     }
                     seen.merge(key, offset, Math::max);
+                    returned.computeIfAbsent(key, none -> new HashSet<>()).add(offset);
                 }
             }
             return result;
@@ -74,8 +90,51 @@ final class KafkaWorkload implements NodeWorkload {
     @Override
     public List<NodeRequest> finalRequests(String node) {
         return keys.latest().stream()
-                .map(key -> poll(Map.of("" + key, 0L), new HashMap<>()))
+                .map(key -> poll("poll", Map.of("" + key, 0L), new HashMap<>()))
                 .toList();
+    }
+
+    /** Polls each key from its first unseen message, for as long as that reveals some. */
+    @Override
+    public Iterator<NodeRequest> followUps() {
+        return new Iterator<>() {
+            /** By key, the offset of the last poll. */
+            private final Map<String, Long> asked = new HashMap<>();
+
+            private final Deque<String> open = new ArrayDeque<>(acknowledged.keySet());
+
+            @Override
+            public boolean hasNext() {
+                while (!open.isEmpty()
+                        && firstUnseen(open.getFirst())
+                                .filter(offset -> !offset.equals(asked.get(open.getFirst())))
+                                .isEmpty()) {
+                    open.removeFirst();
+                }
+                return !open.isEmpty();
+            }
+
+            @Override
+            public NodeRequest next() {
+                String key = open.getFirst();
+                long offset = firstUnseen(key).orElseThrow();
+                asked.put(key, offset);
+                return poll("final-poll", Map.of(key, offset), new HashMap<>());
+            }
+        };
+    }
+
+    private Optional<Long> firstUnseen(String key) {
+        var offsets = acknowledged.getOrDefault(key, new TreeSet<>());
+        while (!offsets.isEmpty() && returned.getOrDefault(key, Set.of()).contains(offsets.first())) {
+            offsets.removeFirst();
+        }
+        return offsets.stream().findFirst();
+    }
+
+    @Override
+    public boolean mayHeal(Verdict.Invalid violation) {
+        return violation.kinds().contains(KafkaChecker.UNSEEN);
     }
 
     @Override

@@ -9,8 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node, through all its starts: its process, its introduction and its clock. A delivery returns when the node has said
- * all that it has to say, if there is a way to know that.
+ * One node, through all its starts: its process, its introduction and its clock. After a delivery, time stands still until
+ * the node has said all that it has to say, if there is a way to know that.
  */
 final class Node {
 
@@ -43,6 +43,9 @@ final class Node {
         /** Passes on a message that the node has printed. */
         void send(Node node, NodeMessage message);
 
+        /** A number that no other message of the run has. */
+        long nextMessageId();
+
         Timing timing();
 
         /** The node has turned out to need at least this timing. */
@@ -64,6 +67,10 @@ final class Node {
     /** The time between two ticks; 0 if the node wants none. */
     private long tickNanos;
 
+    /** The messages that were delivered since the node was last waited for. */
+    private int unsettled;
+
+    private boolean hasRaced;
     private long lastRequest;
     private @Nullable NodeMessage answer;
 
@@ -146,7 +153,7 @@ final class Node {
         running.write(
                 before
                         + NodeMessage.of(sender, name(), request.with("msg_id", ++lastRequest))
-                                .line(),
+                                .numbered(run.nextMessageId()),
                 tickNanos > 0);
         long begun = System.nanoTime();
         NodeMessage reply;
@@ -193,16 +200,38 @@ final class Node {
         if (isPaused) {
             held.add(message);
         } else if (tickNanos > 0) {
-            tick(message.line() + "\n");
+            tick(message.numbered(run.nextMessageId()) + "\n");
         } else {
-            requireNonNull(process).write(message.line(), false);
-            awaitSleep();
+            deliverAtOnce(message);
+            // Only after the other messages of this instant, so that the node's handlers can overlap.
+            if (++unsettled == 1) {
+                run.events().after(0, this::settle);
+            }
         }
     }
 
-    /** Gives an answer to a node that is starting, and may be waiting for it. */
+    private void settle() {
+        var running = process;
+        if (running != null && !isPaused && tickNanos == 0) {
+            awaitSleep();
+            hasRaced |= unsettled > 1 && running.hadSeveralThreads();
+        }
+        unsettled = 0;
+    }
+
+    /** Whether the order of the node's output may have depended on its threads. */
+    boolean hasRaced() {
+        return hasRaced;
+    }
+
+    /** Whether the node takes its time from the tester. */
+    boolean wantsTicks() {
+        return tickNanos > 0;
+    }
+
+    /** Gives a message to the node without waiting for it, such as an answer that it needs for its start. */
     void deliverAtOnce(NodeMessage message) {
-        requireNonNull(process).write(message.line(), false);
+        requireNonNull(process).write(message.numbered(run.nextMessageId()), false);
     }
 
     /** One look is not enough, because a thread that has been looked at may be woken by the next one. */

@@ -8,14 +8,15 @@ import org.jspecify.annotations.Nullable;
  * A message of the protocol.
  *
  * @param src whom the message names as its sender. A node that forwards a request may leave the client's name there
- * @param line the message as it was printed, which is passed on unchanged
+ * @param line the message as it was printed, which is passed on with only an id added
+ * @param hasId whether the line has a field {@code id} beside its body
  * @param lineNumber its place in the output of its process, from 1; 0 for a message of the tester
  */
-record NodeMessage(String src, String dest, Body body, String line, long lineNumber) {
+record NodeMessage(String src, String dest, Body body, String line, boolean hasId, long lineNumber) {
 
     static NodeMessage of(String src, String dest, Body body) {
         return new NodeMessage(
-                src, dest, body, PlainJson.write(Map.of("src", src, "dest", dest, "body", body.fields())), 0);
+                src, dest, body, PlainJson.write(Map.of("src", src, "dest", dest, "body", body.fields())), false, 0);
     }
 
     /**
@@ -42,10 +43,20 @@ record NodeMessage(String src, String dest, Body body, String line, long lineNum
         try {
             var envelope = new Body(fields);
             return new NodeMessage(
-                    envelope.text("src"), envelope.text("dest"), new Body(envelope.object("body")), line, number);
+                    envelope.text("src"),
+                    envelope.text("dest"),
+                    new Body(envelope.object("body")),
+                    line,
+                    fields.containsKey("id"),
+                    number);
         } catch (IllegalArgumentException wrong) {
             throw ProtocolViolation.ofLine(node, number, line, String.valueOf(wrong.getMessage()));
         }
+    }
+
+    /** The line that the receiver gets. Maelstrom numbers all messages, and programs with typed envelopes rely on that. */
+    String numbered(long id) {
+        return hasId ? line : "{\"id\":" + id + "," + line.substring(1);
     }
 
     /** The response to this message. */

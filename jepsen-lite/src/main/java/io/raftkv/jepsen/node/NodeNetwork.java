@@ -26,6 +26,14 @@ final class NodeNetwork {
     /** The least time that a message takes, so that an endless exchange still lets time pass. */
     private static final long HOP_NANOS = 200_000;
 
+    /** The most that is added to a constant delay. Otherwise nothing could happen between two messages sent together. */
+    private static final long JITTER_NANOS = 1_000_000;
+
+    /** The requests of one window in so many arrive together at its end. */
+    private static final int WINDOWS_PER_BURST = 4;
+
+    private static final long LONGEST_WINDOW_NANOS = 100_000_000;
+
     /** The copy of a message is up to 1.6 s later, like a retransmission, and so may arrive in another state. */
     private static final int COPY_DOUBLINGS = 14;
 
@@ -53,6 +61,9 @@ final class NodeNetwork {
     private final long maxPerSecond;
     private final Map<Node, Long> sentThisSecond = new HashMap<>();
 
+    private final Map<Link, Long> lastArrivals = new HashMap<>();
+    private final long burstNanos;
+    private boolean hasAskedService;
     private long second;
     private int underWay;
     private long charactersUnderWay;
@@ -64,6 +75,7 @@ final class NodeNetwork {
         this.latency = latency;
         this.seed = spec.seed();
         this.maxPerSecond = MAX_PER_SECOND + MAX_PER_OPERATION * spec.rate() * spec.nodes();
+        this.burstNanos = Math.min(LONGEST_WINDOW_NANOS, 1_000_000_000L * spec.clients() / spec.rate());
         this.faults = faults;
         this.services = new MaelstromServices(new SplittableRandom(seed).split());
     }
@@ -73,9 +85,18 @@ final class NodeNetwork {
         return betweenNodes;
     }
 
+    /** Whether any node has sent a message to another, or to a service. */
+    boolean hasSharedAnything() {
+        return betweenNodes > 0 || hasAskedService;
+    }
+
     /** Sends a client's request. */
     void request(Node to, NodeMessage message) {
-        events.after(HOP_NANOS, () -> arrive(clientLane(), to, message, ""));
+        // Requests that arrive one by one would never make the handlers of a node overlap.
+        long window = events.now() / burstNanos;
+        boolean isHeld = window % WINDOWS_PER_BURST == WINDOWS_PER_BURST - 1 && !to.wantsTicks();
+        long sent = isHeld ? (window + 1) * burstNanos : events.now();
+        events.at(sent + HOP_NANOS, () -> arrive(clientLane(), to, message, ""));
     }
 
     /**
@@ -90,6 +111,7 @@ final class NodeNetwork {
         if (to != null) {
             sendBetweenNodes(from, to, message);
         } else if (MaelstromServices.NAMES.contains(message.dest())) {
+            hasAskedService = true;
             askService(from, message);
         } else if (message.dest().matches("c\\d{1,9}")) {
             carry(from, message, HOP_NANOS, () -> {
@@ -133,7 +155,7 @@ final class NodeNetwork {
         boolean isLost = conditions.stream().anyMatch(bad -> random.nextInt(100) < bad.lossPercent());
         boolean isDoubled = conditions.stream().anyMatch(bad -> random.nextInt(100) < bad.duplicatePercent());
         for (int copy = 0; copy < (isDoubled ? 2 : 1); copy++) {
-            long delay = delay(link);
+            long delay = jittered(link, delay(link));
             for (LinkConditions bad : conditions) {
                 delay +=
                         random.nextLong(bad.minDelay().toNanos(), bad.maxDelay().toNanos() + 1);
@@ -169,6 +191,16 @@ final class NodeNetwork {
 
     private long delay(Link link) {
         return Math.max(HOP_NANOS, latency.drawNanos(randomOf(link)));
+    }
+
+    /** Messages with a constant delay still keep their order. */
+    private long jittered(Link link, long delay) {
+        if (latency.distribution() != Latency.Distribution.CONSTANT
+                && !latency.mean().isZero()) {
+            return delay;
+        }
+        long arrival = events.now() + delay + randomOf(link).nextLong(JITTER_NANOS);
+        return lastArrivals.merge(link, arrival, Math::max) - events.now();
     }
 
     private void carry(Node from, NodeMessage message, long delay, Runnable arrival) {

@@ -46,6 +46,7 @@ final class NodeProcess {
     private volatile boolean isInputClosed;
     private List<ProcessHandle> family;
     private long lines;
+    private boolean hadSeveralThreads;
 
     /**
      * Starts a process.
@@ -186,9 +187,15 @@ final class NodeProcess {
         return unwrittenBytes.get() == 0 && family.stream().allMatch(member -> isAsleep(member.pid()));
     }
 
-    private static boolean isAsleep(long pid) {
+    /** Whether {@link #isAsleep} has ever seen more than one thread in a process. */
+    boolean hadSeveralThreads() {
+        return hadSeveralThreads;
+    }
+
+    private boolean isAsleep(long pid) {
         try (var threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
             for (Path thread : threads) {
+                hadSeveralThreads |= !thread.endsWith(Long.toString(pid));
                 String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
                 char state = stat.charAt(stat.lastIndexOf(')') + 2);
                 if (state == 'R' || state == 'D') {

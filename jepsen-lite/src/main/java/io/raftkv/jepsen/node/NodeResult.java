@@ -4,6 +4,7 @@ import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.TestResult;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -22,6 +23,22 @@ public record NodeResult(
         List<String> names,
         Map<String, String> logs)
         implements Retelling {
+
+    /** The messages as text, each with the time at which it arrived or was lost. */
+    public List<String> messageLines() {
+        return messages.stream()
+                .filter(MessageRow.Arrow.class::isInstance)
+                .map(MessageRow.Arrow.class::cast)
+                .map(arrow -> String.format(
+                        Locale.ROOT,
+                        "%.4f s %s -> %s: %s%s",
+                        arrow.time() / 1e9,
+                        nameOf(arrow.from()),
+                        nameOf(arrow.to()),
+                        arrow.text(),
+                        arrow.loss().isEmpty() ? "" : " (" + arrow.loss() + ")"))
+                .toList();
+    }
 
     @Override
     public List<MessageRow> rows(long from, long to) {

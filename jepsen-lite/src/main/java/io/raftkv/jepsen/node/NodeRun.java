@@ -1,11 +1,14 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.ReplayableWorld;
+import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
@@ -14,17 +17,23 @@ import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One run: the nodes start, clients work while faults happen, everything is healed, and the nodes are asked a last time. */
 final class NodeRun implements ReplayableWorld, Node.Context {
@@ -40,6 +49,16 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     private static final int HOPS = 100;
 
     private static final int LINES_OF_LOG = 10;
+
+    /** How the runtimes of Go, Rust, Java and JavaScript begin the report of a crash, which a long stack trace follows. */
+    private static final Pattern CRASH =
+            Pattern.compile("(panic: |fatal error: |thread .* panicked|Exception in thread|\\w*Error: ).*");
+
+    /** So many requests of one type do not all fail by chance, if most of another type succeed. */
+    private static final int ENOUGH_TRIES = 20;
+
+    /** The tester's clock may lose one part in so many. */
+    private static final int SLIP_SHARE = 5;
 
     /** How many times longer than planned a run may take, on top of {@link NodeWorld#patience}. */
     private static final int MAX_SLOWDOWN = 10;
@@ -70,6 +89,9 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     private Map<String, String> logs = Map.of();
     private List<Finding> found = List.of();
     private Timing timing = Timing.VIRTUAL;
+    private @Nullable Verdict lastVerdict;
+    private int checkedEvents;
+    private long lastMessageId;
     private long reportedAt = System.nanoTime();
 
     NodeRun(Plan plan, NodeProgram program, NodeWorld world, BooleanSupplier isSearchOver) {
@@ -108,7 +130,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
             return true;
         } catch (TooSlow slow) {
             findings.add(new Finding("test", new Verdict.Unknown(String.valueOf(slow.getMessage()))));
-            if (!workload.converges() && checked() instanceof Verdict.Invalid soFar) {
+            if (checked() instanceof Verdict.Invalid soFar && !workload.mayHeal(soFar)) {
                 findings.add(new Finding(workload.checker().name(), soFar));
             }
         } catch (ProtocolViolation violation) {
@@ -120,10 +142,12 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     @Override
     public void runClientsAndFaults() {
         faults.restart(nodes);
+        events.excusePause();
         for (Step step : plan.schedule().steps()) {
             events.at(step.at().toNanos(), () -> {
                 recorder.fault(step);
                 faults.inject(step);
+                events.excusePause();
             });
         }
         clients.start();
@@ -160,13 +184,14 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     public void heal() {
         recorder.healed();
         faults.healAll();
+        events.excusePause();
     }
 
     @Override
     public void checkRecovery(List<Finding> findings) {
         Verdict recovery = recover();
         nodes.forEach(Node::listen);
-        findings.add(new Finding("recovery", recovery));
+        findings.add(new Finding("recovery", unlessTesterWasSlow(recovery)));
     }
 
     /** Repeats the final requests until their answers settle the matter or the time is up. */
@@ -182,7 +207,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
             // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
             boolean needsAll = workload.converges() || (round == 1 && !isLast);
             boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
-            if (serves && (isLast || !workload.converges() || !(checked() instanceof Verdict.Invalid))) {
+            if (serves && (isLast || !(checked() instanceof Verdict.Invalid soFar && workload.mayHeal(soFar)))) {
                 return new Verdict.Valid(answered.size() + " of " + nodes.size() + " nodes answered at the end");
             }
             if (isLast) {
@@ -193,13 +218,24 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                         + " did not answer the final requests with success, "
                         + allowed.toMillis() / 1e3 + " s after all faults were healed");
             }
+            events.excusePause();
             pass(SECOND);
         }
     }
 
+    /** The verdict on the history so far, which is computed once for each length. */
     private Verdict checked() {
+        History history = recorder.history();
+        if (lastVerdict == null || history.events().size() != checkedEvents) {
+            lastVerdict = check(history);
+            checkedEvents = history.events().size();
+        }
+        return lastVerdict;
+    }
+
+    private Verdict check(History history) {
         try {
-            return workload.checker().check(recorder.history());
+            return workload.checker().check(history);
         } catch (UnsuitableEventException wrong) {
             return new Verdict.Invalid(
                     "an answer does not fit the workload: " + wrong.expected(), Set.of("malformed"), List.of((int)
@@ -234,9 +270,9 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                         "the nodes sent each other %d messages, %.1f for each operation",
                         network.betweenNodes(),
                         (double) network.betweenNodes() / operations))));
-        findings.addFirst(new Finding("test", tested));
+        findings.addFirst(new Finding("test", Examination.both(tested, everyKindServed(history))));
         if (program.availability() > 0) {
-            findings.add(new Finding("availability", availability(history)));
+            findings.add(new Finding("availability", unlessTesterWasSlow(availability(history))));
         }
         findings.add(new Finding(workload.checker().name(), checked()));
     }
@@ -260,15 +296,70 @@ final class NodeRun implements ReplayableWorld, Node.Context {
 
     @Override
     public String whyHistoriesDiffer() {
-        return timing.toString();
+        return timing == Timing.IN_STEP && nodes.stream().anyMatch(Node::hasRaced)
+                ? "the nodes only responded to messages, but one with several threads got several at once, so the same seed"
+                        + " may give another run"
+                : timing.toString();
     }
 
     @Override
     public List<String> notes() {
-        return Stream.concat(
-                        clients.strays().stream().map(note -> "note: " + note),
-                        history().events().isEmpty() ? Stream.empty() : Stream.of("timing: " + timing))
-                .toList();
+        if (history().events().isEmpty()) {
+            return List.of();
+        }
+        var notes = new ArrayList<>(clients.strays());
+        if (wasSlow()) {
+            notes.add(slowness());
+        }
+        if (nodes.size() > 1 && workload.isReplicated() && !network.hasSharedAnything()) {
+            notes.add("nothing was replicated: the nodes sent no message to each other or to a service");
+        }
+        notes.replaceAll(note -> "note: " + note);
+        notes.add("timing: " + whyHistoriesDiffer());
+        return notes;
+    }
+
+    /** Whether the tester's clock has fallen so far behind that the nodes' own timers may have run out too early. */
+    private boolean wasSlow() {
+        return timing == Timing.REAL && events.slip() > Math.max(SECOND, events.now() / SLIP_SHARE);
+    }
+
+    private String slowness() {
+        return String.format(
+                Locale.ROOT,
+                "this machine is too slow or too busy: in %.1f s, the tester's clock fell %.1f s behind that of the nodes,"
+                        + " so their timers ran out early; lower --rate, or use ticks",
+                events.now() / 1e9,
+                events.slip() / 1e9);
+    }
+
+    /** For checks that a correct program can fail if its timeouts are too short for the delays. */
+    private Verdict unlessTesterWasSlow(Verdict verdict) {
+        return verdict instanceof Verdict.Invalid && wasSlow()
+                ? new Verdict.Unknown(verdict.explanation() + ", but " + slowness())
+                : verdict;
+    }
+
+    /** A program that refuses one kind of request altogether keeps every rule about it, but has not been tested. */
+    private static Verdict everyKindServed(History history) {
+        var byFunction = new TreeMap<String, List<Boolean>>();
+        for (Operation operation : history.operations()) {
+            var end = operation.completion();
+            byFunction
+                    .computeIfAbsent(operation.invocation().function(), none -> new ArrayList<>())
+                    .add(end != null && (end.type() == EventType.OK || LinKvChecker.isRefusal(end)));
+        }
+        boolean mostlyServesOne = byFunction.values().stream()
+                .anyMatch(served -> 2 * Collections.frequency(served, true) > served.size());
+        for (var kind : byFunction.entrySet()) {
+            if (mostlyServesOne
+                    && kind.getValue().size() >= ENOUGH_TRIES
+                    && !kind.getValue().contains(true)) {
+                return new Verdict.Unknown("none of " + kind.getValue().size() + " requests of the type "
+                        + kind.getKey() + " succeeded, so that type was not tested");
+            }
+        }
+        return new Verdict.Valid("every type of request succeeded");
     }
 
     private Verdict availability(History history) {
@@ -282,7 +373,15 @@ final class NodeRun implements ReplayableWorld, Node.Context {
 
     private Verdict verdict(ProtocolViolation violation) {
         var lines = files.logs().getOrDefault(violation.node(), "").lines().toList();
-        String log = lines.subList(Math.max(0, lines.size() - LINES_OF_LOG), lines.size()).stream()
+        int last = Math.max(0, lines.size() - LINES_OF_LOG);
+        int crash = IntStream.range(0, lines.size())
+                .filter(at -> violation.kind().equals("ended")
+                        && CRASH.matcher(lines.get(at)).matches())
+                .max()
+                .orElse(last);
+        String log = lines.stream()
+                .skip(Math.min(crash, last))
+                .limit(LINES_OF_LOG)
                 .map(line ->
                         "\n  " + violation.node() + " logged: " + ProtocolViolation.quote(line.replace("\t", "    ")))
                 .collect(Collectors.joining());
@@ -327,6 +426,11 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                     + " messages between nodes; look for messages that go round in a circle, or lower --rate");
         }
         network.send(node, message, clients::receive);
+    }
+
+    @Override
+    public long nextMessageId() {
+        return lastMessageId++;
     }
 
     @Override

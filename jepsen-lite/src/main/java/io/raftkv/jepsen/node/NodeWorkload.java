@@ -1,7 +1,10 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.checker.Checker;
+import io.raftkv.jepsen.checker.Verdict;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -22,7 +25,22 @@ interface NodeWorkload {
     /** What a node is asked after all faults are healed. */
     List<NodeRequest> finalRequests(String node);
 
+    /** What a node is asked after {@link #finalRequests}. Each request may depend on the answers before it. */
+    default Iterator<NodeRequest> followUps() {
+        return Collections.emptyIterator();
+    }
+
     Checker checker();
+
+    /** Whether a violation may only mean that the nodes have not caught up yet. */
+    default boolean mayHeal(Verdict.Invalid violation) {
+        return converges();
+    }
+
+    /** Whether the nodes should share their state, which needs messages. */
+    default boolean isReplicated() {
+        return true;
+    }
 
     /** Whether nodes may lag behind for a while, so that all must answer the final requests, and may be asked again. */
     default boolean converges() {

@@ -6,11 +6,8 @@ import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.CounterChecker;
 import io.raftkv.jepsen.checker.EchoChecker;
 import io.raftkv.jepsen.checker.EventualSetChecker;
-import io.raftkv.jepsen.checker.Limits;
-import io.raftkv.jepsen.checker.LinearizabilityChecker;
 import io.raftkv.jepsen.checker.UniqueIdsChecker;
 import io.raftkv.jepsen.history.PlainJson;
-import io.raftkv.jepsen.model.CasRegisterModel;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
@@ -49,7 +46,7 @@ public final class NodeWorkloads {
                             new Transactions("w", program, AppendChecker.ofRegisters(program.consistency()))),
             new Entry(
                     "kafka",
-                    "polls of logs with offsets skip and reorder nothing",
+                    "polls of logs with offsets skip, reorder and lose nothing",
                     (spec, program) -> new KafkaWorkload(program)));
 
     private NodeWorkloads() {}
@@ -92,6 +89,11 @@ public final class NodeWorkloads {
         public Checker checker() {
             return new EchoChecker();
         }
+
+        @Override
+        public boolean isReplicated() {
+            return false;
+        }
     }
 
     private static final class UniqueIds implements NodeWorkload {
@@ -111,6 +113,11 @@ public final class NodeWorkloads {
         @Override
         public Checker checker() {
             return new UniqueIdsChecker();
+        }
+
+        @Override
+        public boolean isReplicated() {
+            return false;
         }
     }
 
@@ -227,7 +234,7 @@ public final class NodeWorkloads {
 
         @Override
         public Checker checker() {
-            return new LinearizabilityChecker(new CasRegisterModel(), Limits.usual());
+            return new LinKvChecker();
         }
 
         @Override

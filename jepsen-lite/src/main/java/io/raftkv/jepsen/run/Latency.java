@@ -15,7 +15,7 @@ public record Latency(Duration mean, Distribution distribution) {
 
     /** How the delays are spread around their mean. */
     public enum Distribution {
-        /** All are equal, so messages keep their order. */
+        /** All are equal within a millisecond, and messages keep their order. */
         CONSTANT,
         /** From 0 to twice the mean. */
         UNIFORM,

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
  * @param keyCount how many keys are in use at a time; 0 for the workload's own number
  * @param maxTxnLength the most steps in a transaction, 1 to 1,000
  * @param maxWritesPerKey after how many operations the next key comes into use; 0 for the workload's own number
+ * @param rateShare the share of the test's rate that the clients use, 0 to 1, for rates that are not whole numbers
  */
 public record NodeProgram(
         List<String> command,
@@ -38,7 +39,8 @@ public record NodeProgram(
         double availability,
         int keyCount,
         int maxTxnLength,
-        int maxWritesPerKey) {
+        int maxWritesPerKey,
+        double rateShare) {
 
     /** The usual {@link #maxTxnLength}. */
     public static final int TXN_LENGTH = 4;
@@ -66,6 +68,35 @@ public record NodeProgram(
         TestSpec.require(keyCount >= 0 && keyCount <= MOST, "key-count", keyCount, "1 to " + MOST);
         TestSpec.require(maxTxnLength >= 1 && maxTxnLength <= MOST, "max-txn-length", maxTxnLength, "1 to " + MOST);
         TestSpec.require(maxWritesPerKey >= 0, "max-writes-per-key", maxWritesPerKey, "at least 1");
+        TestSpec.require(rateShare >= 0 && rateShare <= 1, "rate-share", rateShare, "0 to 1");
+    }
+
+    /** A program whose clients use the whole rate. */
+    public NodeProgram(
+            List<String> command,
+            boolean isInMemory,
+            int firstNode,
+            Latency latency,
+            Duration faultInterval,
+            Topology topology,
+            ConsistencyModel consistency,
+            double availability,
+            int keyCount,
+            int maxTxnLength,
+            int maxWritesPerKey) {
+        this(
+                command,
+                isInMemory,
+                firstNode,
+                latency,
+                faultInterval,
+                topology,
+                consistency,
+                availability,
+                keyCount,
+                maxTxnLength,
+                maxWritesPerKey,
+                1);
     }
 
     /** A program with the usual settings. */
@@ -149,7 +180,8 @@ public record NodeProgram(
                 availability,
                 keyCount,
                 maxTxnLength,
-                otherWritesPerKey);
+                otherWritesPerKey,
+                rateShare);
     }
 
     /** The name of a node, whose place is counted from 0. */
@@ -195,6 +227,9 @@ public record NodeProgram(
         object.addProperty("command", commandText());
         object.addProperty("in-memory", "" + isInMemory);
         settings().forEach(object::addProperty);
+        if (rateShare < 1) {
+            object.addProperty("rate-share", "" + rateShare);
+        }
         return object;
     }
 
@@ -212,7 +247,8 @@ public record NodeProgram(
                 number(fields, "availability"),
                 (int) number(fields, "key-count"),
                 (int) number(fields, "max-txn-length"),
-                (int) number(fields, "max-writes-per-key"));
+                (int) number(fields, "max-writes-per-key"),
+                fields.has("rate-share") ? number(fields, "rate-share") : 1);
     }
 
     private static double number(JsonFields fields, String name) {

@@ -3,13 +3,21 @@ package io.raftkv.jepsen.run;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.workload.KeyspacesWorkload;
 import io.raftkv.jepsen.workload.Workloads;
+import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.PartitionKind;
+import io.raftkv.raft.sim.Target;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +60,12 @@ public record TestSpec(
 
     /** One in so many drawn tests of keyspaces adds them during the faults all the same. */
     private static final int TESTS_PER_DISTURBED_SETUP = 8;
+
+    /** The nemeses that can divide the nodes completely. */
+    private static final Set<String> SPLITTING = Set.of(Nemeses.ANY_PARTITION, "partition-one", "partition-half");
+
+    /** With these, a test of programs has one split that lasts for one part in so many of its time. */
+    private static final int SHARE_OF_SPLIT = 5;
 
     /** Longer than any fault lasts. */
     private static final Duration BEYOND_THE_END = Duration.ofSeconds(20);
@@ -156,7 +170,48 @@ public record TestSpec(
         double stretch =
                 tested.faultInterval().isZero() ? 1 : tested.faultInterval().toMillis() / USUAL_INTERVAL_MILLIS;
         var length = Duration.ofMillis((long) (time.toMillis() / stretch)).plus(BEYOND_THE_END);
-        return nemesis.schedule(random, nodes, length).stretchedBy(stretch).until(time);
+        return withLongSplit(
+                nemesis,
+                random,
+                nemesis.schedule(random, nodes, length).stretchedBy(stretch).until(time));
+    }
+
+    /**
+     * A program that cannot bridge a partition passes unless some nodes are completely cut off from the others while clients
+     * work. Short runs often have no such fault by chance. If this one has none, its middle is replaced by one.
+     */
+    private Schedule withLongSplit(Nemesis nemesis, RandomGenerator random, Schedule usual) {
+        if (nodes < 2 || !SPLITTING.contains(nemesis.name())) {
+            return usual;
+        }
+        Duration enough = time.dividedBy(SHARE_OF_SPLIT);
+        List<Step> steps = usual.steps();
+        for (int i = 0; i < steps.size(); i++) {
+            Duration end = i + 1 < steps.size() ? steps.get(i + 1).at() : time;
+            if (steps.get(i).fault() instanceof Fault.Partition partition
+                    && partition.kind() != PartitionKind.MAJORITIES_RING
+                    && end.minus(steps.get(i).at()).compareTo(enough) >= 0) {
+                return usual;
+            }
+        }
+        var order = new ArrayList<Target>();
+        LongStream.rangeClosed(1, nodes).forEach(id -> order.add(new Target.Server(id)));
+        Collections.shuffle(order, random);
+        var kind = nemesis.name().equals("partition-one") ? PartitionKind.PARTITION_ONE : PartitionKind.PARTITION_HALF;
+        Duration from = enough.multipliedBy(2);
+        Duration to = from.plus(enough);
+        var kept = new ArrayList<Step>();
+        for (int i = 0; i < steps.size(); i += 2) { // each start is followed by its end, unless the run ends first
+            var fault = steps.subList(i, Math.min(i + 2, steps.size()));
+            if (fault.getFirst().at().compareTo(to) > 0
+                    || (fault.size() == 2 && fault.getLast().at().compareTo(from) < 0)) {
+                kept.addAll(fault);
+            }
+        }
+        return new Schedule(kept)
+                .and(new Schedule(List.of(
+                        new Step(from, nemesis.name(), Step.Phase.START, new Fault.Partition(kind, order)),
+                        new Step(to, nemesis.name(), Step.Phase.END, new Fault.HealNetwork()))));
     }
 
     private Schedule drawnFaults(Nemesis nemesis, RandomGenerator random) {
@@ -182,9 +237,15 @@ public record TestSpec(
     private String commandLine(String world, String faults) {
         return tester() + " run " + (program == null ? "--world " + world : program.flags()) + " --workload " + workload
                 + " " + faults
-                + " --nodes " + nodes + " --clients " + clients + " --rate " + rate + " --time " + time.toMillis()
+                + " --nodes " + nodes + " --clients " + clients + " --rate " + rateText() + " --time " + time.toMillis()
                 + "ms --seed " + seed
                 + (conditions == Conditions.USUAL ? "" : " --conditions " + conditions);
+    }
+
+    private String rateText() {
+        return program == null || program.rateShare() == 1
+                ? Integer.toString(rate)
+                : Double.toString(rate * program.rateShare());
     }
 
     /** The tester's script, as the user typed it, so that suggested commands work in the same directory, and with the same core. */

@@ -42,6 +42,31 @@ class JepsenLiteTest {
     }
 
     @Test
+    void transactionsAsElleRecordsThemAreJudgedByTheChosenModel() throws IOException {
+        String writeSkew = file("skew", """
+                {:index 0, :type :invoke, :process 0, :f :txn, :value [[:r 1 nil] [:append 2 1]]}
+                {:index 1, :type :invoke, :process 1, :f :txn, :value [[:r 2 nil] [:append 1 1]]}
+                {:index 2, :type :ok, :process 0, :f :txn, :value [[:r 1 nil] [:append 2 1]]}
+                {:index 3, :type :ok, :process 1, :f :txn, :value [[:r 2 []] [:append 1 1]]}
+                {:index 4, :type :invoke, :process 0, :f :txn, :value [[:r 1 nil] [:r 2 nil]]}
+                {:index 5, :type :ok, :process 0, :f :txn, :value [[:r 1 [1]] [:r 2 [1]]]}
+                """).toString();
+
+        assertThat(run("check", "--format=edn", "--model=list-append", "--explain", writeSkew))
+                .isEqualTo(JepsenLite.VIOLATION);
+        assertThat(text(err)).contains("G2");
+        assertThat(run(
+                        "check",
+                        "--format=edn",
+                        "--model=list-append",
+                        "--consistency-models=snapshot-isolation",
+                        writeSkew))
+                .isZero();
+        assertThat(run("check", "--format=edn", "--model=rw-register", writeSkew))
+                .isEqualTo(JepsenLite.UNKNOWN);
+    }
+
+    @Test
     void violationIsExitCode1AndIsExplainedOnlyWhenAsked() throws IOException {
         Path file = file("bad", BAD);
 

@@ -15,6 +15,8 @@ import io.raftkv.raft.sim.Link;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +188,37 @@ class NodeWorldTest {
 
         assertThat(done.result().isGood()).isTrue();
         assertThat(done.notes()).singleElement().asString().contains("but clients wait 5000 ms");
+    }
+
+    @Test
+    void everyMessageHasAnIdBesideItsBody() {
+        String strict = "f() { case $line in '{\"id\":'[0-9]*) generate;; *) exit 3;; esac; }; serve f";
+
+        assertThat(run(WITH_TICKS + UNIQUE + strict).result().isGood()).isTrue();
+    }
+
+    @Test
+    void crashIsShownFromItsFirstLineHoweverLongTheStackTrace() {
+        String crash = "f() { echo 'panic: index out of range' >&2; seq 100 >&2; exit 2; }; serve f";
+
+        assertThat(violation(run(WITH_TICKS + crash))).contains("logged: panic: index out of range");
+    }
+
+    @Test
+    void timeThatTheTesterLosesIsMeasured() {
+        var events = new EventQueue();
+        var lost = Duration.ofMillis(110);
+        events.at(0, () -> {
+            for (long end = System.nanoTime() + lost.toNanos(); System.nanoTime() - end < 0; ) {
+                LockSupport.parkNanos(1_000_000);
+            }
+        });
+        var isOver = new AtomicBoolean();
+        events.at(1, () -> isOver.set(true));
+
+        events.runUntil(() -> isOver.get(), () -> true, () -> {});
+
+        assertThat(Duration.ofNanos(events.slip())).isGreaterThan(lost.dividedBy(2));
     }
 
     @Test

@@ -75,8 +75,10 @@ public final class AppendChecker implements Checker {
         var anomalies = new ArrayList<Anomaly>(versions.anomalies());
         var graph = new DependencyGraph(transactions.size());
         versions.addDependencies(graph);
-        RealTimeOrder.addTo(graph, history, transactions);
-        Cycles.of(graph).forEach((name, cycle) -> anomalies.add(explained(name, cycle, transactions)));
+        if (isStrict) {
+            RealTimeOrder.addTo(graph, history, transactions);
+        }
+        Cycles.of(graph, model).forEach((name, cycle) -> anomalies.add(explained(name, cycle, transactions)));
         anomalies.removeIf(anomaly -> !model.forbids(anomaly.name()));
         return anomalies.isEmpty()
                 ? new Verdict.Valid(

@@ -157,10 +157,12 @@ public final class AuthChecker implements Checker {
                     ? ""
                     : "; from event " + accounts.end()
                             + " on, too many changes of permissions had no answer to judge more";
-            return judged == 0
-                    ? new Verdict.Unknown("no request could be judged" + rest)
-                    : new Verdict.Valid(judged + " answers agree with the users and roles of their time, " + refused
-                            + " of which refuse a client" + rest);
+            if (judged == 0) {
+                return new Verdict.Unknown("no request could be judged" + rest);
+            }
+            String agree = judged + " answers agree with the users and roles of their time, " + refused
+                    + " of which refuse a client";
+            return rest.isEmpty() ? new Verdict.Valid(agree) : new Verdict.Unknown(agree + rest);
         }
 
         private static Stream<String> valuesIn(@Nullable Object message) {

@@ -6,7 +6,7 @@ public enum ConsistencyModel {
     READ_UNCOMMITTED("read uncommitted"),
     /** Also, only the final values of committed transactions are read: no {@code G1a}, {@code G1b} or {@code G1c}. */
     READ_COMMITTED("read committed"),
-    /** Also, a transaction reads from one state, and no update is lost: no {@code G-single}. */
+    /** Also, a transaction reads from one state, and no update is lost: no {@code G-single} or {@code G-nonadjacent}. */
     SNAPSHOT_ISOLATION("snapshot isolation"),
     /** Transactions seem to run one after the other: no {@code G2}. */
     SERIALIZABLE("serializability"),
@@ -27,7 +27,7 @@ public enum ConsistencyModel {
         ConsistencyModel weakest = switch (anomaly) {
             case "G0", "own-write", "unwritten", "duplicate" -> READ_UNCOMMITTED;
             case "G1a", "G1b", "G1c", "incompatible-order", "future-read" -> READ_COMMITTED;
-            case "G-single", "internal", "lost-update" -> SNAPSHOT_ISOLATION;
+            case "G-single", "G-nonadjacent", "internal", "lost-update" -> SNAPSHOT_ISOLATION;
             case "G2" -> SERIALIZABLE;
             default -> STRICT_SERIALIZABLE;
         };

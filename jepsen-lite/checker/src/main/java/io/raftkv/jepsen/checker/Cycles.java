@@ -9,67 +9,75 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds cycles of dependencies and gives them Adya's names: {@code G0} consists of writes only, {@code G1c} of writes
- * and reads, {@code G-single} has one anti-dependency, and {@code G2} has several. A name ends in {@code -realtime} if
- * the cycle exists only because of the real-time order.
+ * Finds the cycles of dependencies that a consistency model forbids, and gives them Adya's names: {@code G0} consists of
+ * writes only, {@code G1c} of writes and reads, {@code G-single} has one anti-dependency, and {@code G2} has several. Of
+ * these, snapshot isolation forbids those in which no two follow each other, which Elle calls {@code G-nonadjacent}. A name
+ * ends in {@code -realtime} if the cycle exists only because of the real-time order.
+ *
+ * <p>Whether there is a forbidden cycle follows from strongly connected components, in linear time and without a limit.
+ * Only the search for short examples is limited.
  */
 final class Cycles {
 
-    /**
-     * The most dependencies from which paths are searched. The first one is enough to find a cycle; a limit can only
-     * miss a shorter one.
-     */
-    private static final int MOST_STARTS = 2000;
+    /** After visiting so many transactions, a search for one kind of cycle is content with what it has. */
+    private static final long MOST_VISITS = 1_000_000;
 
     private final DependencyGraph graph;
+    private final ConsistencyModel model;
     private final Map<String, List<Dependency>> shortest = new TreeMap<>();
 
-    private Cycles(DependencyGraph graph) {
+    private Cycles(DependencyGraph graph, ConsistencyModel model) {
         this.graph = graph;
+        this.model = model;
     }
 
-    /** The shortest cycle found for each name. */
-    static Map<String, List<Dependency>> of(DependencyGraph graph) {
-        var cycles = new Cycles(graph);
+    /** The shortest cycle found for each name. Empty only if the graph has no cycle that the model forbids. */
+    static Map<String, List<Dependency>> of(DependencyGraph graph, ConsistencyModel model) {
+        var cycles = new Cycles(graph, model);
         cycles.find(EnumSet.noneOf(Kind.class));
-        if (cycles.shortest.isEmpty()) {
+        if (cycles.shortest.isEmpty() && model == ConsistencyModel.STRICT_SERIALIZABLE) {
             cycles.find(EnumSet.of(Kind.REALTIME));
         }
         return cycles.shortest;
     }
 
     private void find(Set<Kind> always) {
-        find(Kind.WW, always, Kind.WW);
-        find(Kind.WR, always, Kind.WW, Kind.WR);
-        find(Kind.RW, always, Kind.WW, Kind.WR);
-        find(Kind.RW, always, Kind.WW, Kind.WR, Kind.RW);
+        find(graph, Kind.WW, always, Kind.WW);
+        if (model.forbids("G1c")) {
+            find(graph, Kind.WR, always, Kind.WW, Kind.WR);
+        }
+        if (model.forbids("G-single")) {
+            find(graph.withoutAdjacentAntiDependencies(), Kind.RW, always, Kind.WW, Kind.WR, Kind.RW);
+        }
+        if (model.forbids("G2")) {
+            find(graph, Kind.RW, always, Kind.WW, Kind.WR, Kind.RW);
+        }
     }
 
-    /** Finds cycles that consist of one dependency of kind {@code start} and a path back over the other kinds. */
-    private void find(Kind start, Set<Kind> always, Kind... others) {
-        Set<Kind> back = EnumSet.copyOf(List.of(others));
-        back.addAll(always);
-        Set<Kind> all = EnumSet.copyOf(back);
-        all.add(start);
-        int[] components = graph.components(all);
-        List<Dependency> starts = graph.inside(components, start);
-        for (Dependency first : starts.subList(0, Math.min(MOST_STARTS, starts.size()))) {
-            List<Dependency> way = graph.shortestWay(first.to(), first.from(), back, components);
-            if (!way.isEmpty()) {
-                var cycle = new ArrayList<Dependency>();
-                cycle.add(first);
-                cycle.addAll(way);
-                shortest.merge(name(cycle), cycle, (one, other) -> one.size() <= other.size() ? one : other);
+    /** Finds cycles that begin with a dependency of kind {@code start}, and have only these kinds. */
+    private void find(DependencyGraph searched, Kind start, Set<Kind> always, Kind... kinds) {
+        Set<Kind> all = EnumSet.copyOf(List.of(kinds));
+        all.addAll(always);
+        int[] components = searched.components(all);
+        long visitsBefore = searched.visits();
+        // Each of these is on a cycle, so the first one already proves the violation.
+        for (Dependency first : searched.inside(components, start)) {
+            var cycle = new ArrayList<>(List.of(first));
+            cycle.addAll(searched.shortestWay(first.to(), first.from(), all, components));
+            cycle.replaceAll(graph::original);
+            shortest.merge(name(cycle), cycle, (one, other) -> one.size() <= other.size() ? one : other);
+            if (searched.visits() - visitsBefore > MOST_VISITS) {
+                return;
             }
         }
     }
 
-    private static String name(List<Dependency> cycle) {
+    private String name(List<Dependency> cycle) {
         long antiDependencies =
                 cycle.stream().filter(edge -> edge.kind() == Kind.RW).count();
         String name;
         if (antiDependencies > 0) {
-            name = antiDependencies == 1 ? "G-single" : "G2";
+            name = antiDependencies == 1 ? "G-single" : model.forbids("G2") ? "G2" : "G-nonadjacent";
         } else {
             name = cycle.stream().anyMatch(edge -> edge.kind() == Kind.WR) ? "G1c" : "G0";
         }

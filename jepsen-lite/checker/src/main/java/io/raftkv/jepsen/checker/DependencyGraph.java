@@ -4,7 +4,10 @@ import io.raftkv.jepsen.checker.Dependency.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -13,6 +16,7 @@ import java.util.Set;
  */
 final class DependencyGraph {
     private final List<List<Dependency>> outgoing = new ArrayList<>();
+    private long visits;
 
     DependencyGraph(int transactions) {
         for (int i = 0; i < transactions; i++) {
@@ -25,6 +29,35 @@ final class DependencyGraph {
         if (from != to) {
             outgoing.get(from).add(new Dependency(from, to, kind, reason));
         }
+    }
+
+    /**
+     * A graph whose cycles are those of this one in which no anti-dependency follows another. These are exactly the cycles that
+     * snapshot isolation forbids (Cerone and Gotsman 2016). It has each transaction twice: anti-dependencies lead only to
+     * the second copy, and leave only from the first.
+     */
+    DependencyGraph withoutAdjacentAntiDependencies() {
+        int size = outgoing.size();
+        var doubled = new DependencyGraph(2 * size);
+        outgoing.stream().flatMap(List::stream).forEach(edge -> {
+            if (edge.kind() == Kind.RW) {
+                doubled.add(edge.from(), size + edge.to(), edge.kind(), edge.reason());
+            } else {
+                doubled.add(edge.from(), edge.to(), edge.kind(), edge.reason());
+                doubled.add(size + edge.from(), edge.to(), edge.kind(), edge.reason());
+            }
+        });
+        return doubled;
+    }
+
+    /** The dependency of this graph for one that may be of {@link #withoutAdjacentAntiDependencies}. */
+    Dependency original(Dependency edge) {
+        return new Dependency(edge.from() % outgoing.size(), edge.to() % outgoing.size(), edge.kind(), edge.reason());
+    }
+
+    /** How many transactions {@link #shortestWay} has visited in all. */
+    long visits() {
+        return visits;
     }
 
     /** All dependencies of a kind within a component. Each of them is on a cycle. */
@@ -94,18 +127,18 @@ final class DependencyGraph {
 
     /** The shortest path over dependencies of these kinds within a component; empty if there is none. */
     List<Dependency> shortestWay(int from, int to, Set<Kind> kinds, int[] components) {
-        var reachedBy = new Dependency[outgoing.size()];
+        var reachedBy = new HashMap<Integer, Dependency>();
         var frontier = new ArrayDeque<Integer>();
         frontier.add(from);
         while (!frontier.isEmpty()) {
             int node = frontier.remove();
+            visits++;
             for (Dependency edge : outgoing.get(node)) {
                 int next = edge.to();
                 if (kinds.contains(edge.kind())
                         && components[next] == components[from]
                         && next != from
-                        && reachedBy[next] == null) {
-                    reachedBy[next] = edge;
+                        && reachedBy.putIfAbsent(next, edge) == null) {
                     if (next == to) {
                         return way(reachedBy, from, to);
                     }
@@ -116,10 +149,10 @@ final class DependencyGraph {
         return List.of();
     }
 
-    private static List<Dependency> way(Dependency[] reachedBy, int from, int to) {
+    private static List<Dependency> way(Map<Integer, Dependency> reachedBy, int from, int to) {
         var way = new ArrayDeque<Dependency>();
-        for (int at = to; at != from; at = reachedBy[at].from()) {
-            way.addFirst(reachedBy[at]);
+        for (int at = to; at != from; at = way.getFirst().from()) {
+            way.addFirst(Objects.requireNonNull(reachedBy.get(at)));
         }
         return List.copyOf(way);
     }

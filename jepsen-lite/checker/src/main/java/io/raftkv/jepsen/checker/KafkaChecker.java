@@ -26,10 +26,18 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code send} of a message that is new, to the log of its key; answers the offset
  *   <li>{@code poll} of a map from keys to first offsets; answers a map from keys to lists of {@code [offset, message]}. A list
  *       may end early, but skips nothing
+ *   <li>{@code final-poll}: the same, after the servers have had time to recover. Its list may be empty only if no acknowledged
+ *       message from its offset on is {@linkplain #UNSEEN unseen}
  *   <li>{@code commit_offsets} of a map from keys to offsets, and {@code list_committed_offsets}, which answers such a map
  * </ul>
  */
 public final class KafkaChecker implements Checker {
+
+    /** The kind of violation in which an acknowledged message never appears in a poll. */
+    public static final String UNSEEN = "unseen";
+
+    /** So many lists without the client's own commit are not just late. */
+    private static final int STALE_LISTS = 20;
 
     /** A message at an offset, with the operation that showed it there. */
     private record Entry(String key, long offset, @Nullable Object message, Operation witness) {
@@ -56,7 +64,7 @@ public final class KafkaChecker implements Checker {
             if (each.is("send")) {
                 acknowledged.add(
                         new Entry(each.key(), each.answer(Long.class, "an offset"), each.argument(), each.operation()));
-            } else if (each.is("poll")) {
+            } else if (each.is("poll") || each.is("final-poll")) {
                 polls.put(each, entries(each));
             }
         }
@@ -69,6 +77,8 @@ public final class KafkaChecker implements Checker {
             violation = violation == null ? checkPoll(poll.getKey(), poll.getValue(), logs) : violation;
         }
         violation = violation == null ? checkCommits(history, answered) : violation;
+        violation = violation == null ? checkRemembered(answered) : violation;
+        violation = violation == null ? checkUnseen(acknowledged, polled, polls) : violation;
         if (violation != null) {
             return violation;
         }
@@ -160,6 +170,35 @@ public final class KafkaChecker implements Checker {
         return null;
     }
 
+    private static @Nullable Verdict checkUnseen(
+            List<Entry> acknowledged, List<Entry> polled, Map<Answered, List<Entry>> polls) {
+        var unseen = new HashMap<String, NavigableMap<Long, Entry>>();
+        acknowledged.forEach(entry ->
+                unseen.computeIfAbsent(entry.key(), none -> new TreeMap<>()).put(entry.offset(), entry));
+        polled.forEach(
+                entry -> unseen.getOrDefault(entry.key(), new TreeMap<>()).remove(entry.offset()));
+        int count = unseen.values().stream().mapToInt(Map::size).sum();
+        for (Answered poll : List.copyOf(polls.keySet()).reversed()) {
+            if (poll.is("final-poll")
+                    && polls.getOrDefault(poll, List.of()).isEmpty()
+                    && poll.argument() instanceof Map<?, ?> offsets) {
+                for (Object key : offsets.keySet()) {
+                    var lost = unseen.getOrDefault(key, new TreeMap<>()).ceilingEntry(offset(offsets, key, 0));
+                    if (lost != null
+                            && lost.getValue().witness().completedAt()
+                                    < poll.operation().invokedAt()) {
+                        String what =
+                                lost.getValue() + " was acknowledged, but no poll returns it, not even at the end ("
+                                        + count + " such messages)";
+                        return Explanations.violation(
+                                UNSEEN, what, lost.getValue().witness(), poll.operation());
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
     /** Offset 0 may also mean that nothing is committed. */
     private static @Nullable Verdict checkCommits(History history, List<Answered> answered)
             throws UnsuitableEventException {
@@ -183,6 +222,38 @@ public final class KafkaChecker implements Checker {
             }
         }
         return null;
+    }
+
+    /** A list may be stale. But if none ever shows an offset, not even to clients that have committed one, they are not kept. */
+    private static @Nullable Verdict checkRemembered(List<Answered> answered) {
+        var commits = new HashMap<List<Object>, Operation>();
+        var empty = new ArrayList<Operation>();
+        Operation forgotten = null;
+        for (Answered each : answered) {
+            int client = each.completion().process();
+            if (each.is("commit_offsets") && each.argument() instanceof Map<?, ?> offsets) {
+                offsets.keySet().stream()
+                        .filter(key -> offset(offsets, key, 0) > 0)
+                        .forEach(key -> commits.put(List.of(client, key), each.operation()));
+            } else if (each.is("list_committed_offsets") && each.argument() instanceof List<?> keys) {
+                for (Object key : keys) {
+                    if (offset(each.answer(), key, 0) > 0) {
+                        return null;
+                    } else if (commits.containsKey(List.of(client, key))) {
+                        forgotten = commits.get(List.of(client, key));
+                        empty.add(each.operation());
+                    }
+                }
+            }
+        }
+        return forgotten == null || empty.size() < STALE_LISTS
+                ? null
+                : Explanations.violation(
+                        "forgotten commit",
+                        "no committed offset is ever listed, although clients asked for their own " + empty.size()
+                                + " times",
+                        forgotten,
+                        empty.getLast());
     }
 
     private static long offset(@Nullable Object offsets, @Nullable Object key, long otherwise) {
