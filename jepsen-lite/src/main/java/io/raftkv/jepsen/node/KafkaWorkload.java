@@ -98,7 +98,7 @@ final class KafkaWorkload implements NodeWorkload {
     @Override
     public Iterator<NodeRequest> followUps() {
         return new Iterator<>() {
-            /** By key, the offset of the last poll. */
+            // By key, the offset of the last poll.
             private final Map<String, Long> asked = new HashMap<>();
 
             private final Deque<String> open = new ArrayDeque<>(acknowledged.keySet());

@@ -172,7 +172,7 @@ final class LiveCommands {
 
     private String heal() throws IOException {
         network.heal();
-        for (String name : jumps.keySet()) {
+        for (String name : List.copyOf(jumps.keySet())) {
             if (!paused.contains(name) && cluster.state().isAlive(cluster.member(name))) {
                 ClusterView.post(cluster.member(name), ClockPage.PATH + "?heal");
                 jumps.remove(name);
