@@ -2,6 +2,7 @@ package io.raftkv.jepsen.process;
 
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Workloads;
 import java.time.Duration;
@@ -137,6 +138,21 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
         return LongStream.iterate(seed, next -> next + 1)
                 .mapToObj(race.nemesis("overload").time(FIRST_RACE)::seed)
                 .filter(ProcessDraw::endsWithACrowd)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** A short test in which a cluster has both pauses and kills. */
+    TestSpec firstCluster(long seed) {
+        String workload = workloads.getFirst();
+        var test = new TestSpec(workload, "pause+kill", 3, clients(workload, 8), 200, Duration.ofSeconds(15), seed);
+        return LongStream.iterate(seed, next -> next + 1)
+                .mapToObj(test::seed)
+                .filter(each -> each.schedule().steps().stream()
+                                .map(Step::nemesis)
+                                .distinct()
+                                .count()
+                        == 2)
                 .findFirst()
                 .orElseThrow();
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The runs with real processes between the simulated runs of a search. They test what the simulation lacks: threads, gRPC,
  * RocksDB, and the code that connects these. They run one at a time and take about a quarter of the time. First each
- * workload has a short race at one server; after that, clusters under faults and races alternate. Thread-safe.
+ * workload has a short race at one server; after that, clusters under faults and races alternate. One more cluster, with pauses
+ * and kills, follows the first race at once, and does not count towards the quarter. Thread-safe.
  */
 @Internal
 public final class RealRuns {
@@ -36,6 +37,11 @@ public final class RealRuns {
     private final Consumer<String> lines;
     private Duration spent = Duration.ZERO;
     private int begun;
+    private boolean hasHadCluster;
+
+    /** Whether the run in progress is the first cluster. */
+    private boolean isExtra;
+
     private boolean hasEnded;
     private @Nullable Thread runner;
 
@@ -112,7 +118,16 @@ public final class RealRuns {
 
     private synchronized @Nullable TestSpec takeDueTest() {
         Duration now = clock.get();
-        if (hasEnded || runner != null || now.compareTo(FIRST) < 0 || now.compareTo(spent.multipliedBy(SHARE)) < 0) {
+        if (hasEnded || runner != null || now.compareTo(FIRST) < 0) {
+            return null;
+        }
+        isExtra = begun == 1 && !hasHadCluster;
+        if (isExtra) {
+            hasHadCluster = true;
+            TestSpec cluster = draw.firstCluster(firstSeed);
+            return now.plus(cluster.time()).plus(OVERHEAD).compareTo(within) > 0 ? null : begin(cluster);
+        }
+        if (now.compareTo(spent.multipliedBy(SHARE)) < 0) {
             return null;
         }
         int workloads = draw.workloads().size();
@@ -126,6 +141,10 @@ public final class RealRuns {
             return null;
         }
         begun++;
+        return begin(test);
+    }
+
+    private synchronized TestSpec begin(TestSpec test) {
         runner = Thread.currentThread();
         return test;
     }
@@ -138,7 +157,7 @@ public final class RealRuns {
     }
 
     private synchronized void finish(Duration length) {
-        spent = spent.plus(length);
+        spent = isExtra ? spent : spent.plus(length);
         runner = null;
         if (hasEnded) {
             var unused = Thread.interrupted(); // the interrupt of end() concerns only the run

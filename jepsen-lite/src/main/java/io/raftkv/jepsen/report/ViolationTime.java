@@ -31,6 +31,14 @@ record ViolationTime(long from, long to, List<Long> centers, String text) {
         if (violated.stream().anyMatch(finding -> finding.check().equals(TestResult.Finding.SERVERS))) {
             return endOfRun(end, "a server failed");
         }
+        var lost = violated.stream()
+                .map(finding -> (Verdict.Invalid) finding.verdict())
+                .filter(invalid ->
+                        invalid.kinds().contains("lost") && invalid.events().size() > 1)
+                .findFirst();
+        if (lost.isPresent()) {
+            return sinceLoss(history, lost.get().events());
+        }
         // A wrong answer becomes visible when it arrives, so the latest end among the named operations counts.
         long seen = violated.stream()
                 .map(finding -> (Verdict.Invalid) finding.verdict())
@@ -61,6 +69,18 @@ record ViolationTime(long from, long to, List<Long> centers, String text) {
                 Long.MAX_VALUE,
                 List.of(Long.MAX_VALUE),
                 "The end of the run, where " + reason + ".");
+    }
+
+    /** A lost write is missed much later, but the messages that should have carried it were sent at once. */
+    private static ViolationTime sinceLoss(History history, List<Integer> named) {
+        long written = history.events().get(Collections.min(named)).timeNanos();
+        long seen = history.events().get(Collections.max(named)).timeNanos();
+        return new ViolationTime(
+                Math.max(0, written - MARGIN_NANOS),
+                seen + MARGIN_NANOS,
+                List.of(written, seen),
+                "From the write that was lost, at " + ValueText.duration(written) + ", until it was missed, at "
+                        + ValueText.duration(seen) + ".");
     }
 
     private static ViolationTime sinceFault(long fault, long seen) {

@@ -135,8 +135,10 @@ final class LockWorkload implements Workload {
     /** Acquires the lock once more: it must become free even if its holders have not released it. */
     @Override
     public List<Attempt> finalReads() {
-        return Stream.concat(Stream.of(acquire(++lastLease)), handovers.finalReads().stream())
-                .toList();
+        // Each try needs a lease of its own, because that of a failed try may still exist.
+        var last = new Attempt(
+                "acquire", null, null, store -> acquire(++lastLease).action().apply(store));
+        return Stream.concat(Stream.of(last), handovers.finalReads().stream()).toList();
     }
 
     @Override

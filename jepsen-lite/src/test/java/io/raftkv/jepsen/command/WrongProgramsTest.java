@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -161,6 +162,18 @@ class WrongProgramsTest {
                 ExampleRun.of(copy("racing_node.py"), "-w unique-ids --nodes 1 --clients 10 --rate 100 --time 1s");
 
         assertThat(run.violations()).containsExactly("violation: unique ids: an id was generated twice");
+    }
+
+    @Test
+    void reportDrawsTheMessageThatShouldHaveCarriedALostElement() throws IOException {
+        Path report = directory.resolve("report");
+        ExampleRun run =
+                run("broadcast", "none", "--nodes 3 --time 60s --rate 50 --nemesis partition --report " + report);
+        var lost = Pattern.compile("at the end: \\[(\\d+)").matcher(run.output());
+
+        assertThat(lost.find()).as(run.output()).isTrue();
+        assertThat(Files.readString(report.resolve("index.html")))
+                .containsPattern("copy element=" + lost.group(1) + " \\(the link is cut");
     }
 
     /** The node sends each element to the others once, whatever its mistake. */

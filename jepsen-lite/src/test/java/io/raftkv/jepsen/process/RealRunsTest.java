@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
@@ -33,15 +34,26 @@ class RealRunsTest {
     void everyWorkloadRacesAndThenClustersHaveFaultsInAQuarterOfTheTime() {
         assertThat(search(test -> result(test, QUICK, GOOD))).isEmpty();
 
+        assertThat(lines).hasSameSizeAs(tests);
+        real = real.minus(tests.remove(1).time());
         int workloads = DRAW.workloads().size();
         assertThat(tests.subList(0, workloads)).extracting(TestSpec::workload).isEqualTo(DRAW.workloads());
         assertThat(tests.get(workloads).schedule().steps()).isNotEmpty();
         assertThat(real).isBetween(SEARCH.dividedBy(5), SEARCH.dividedBy(4));
-        assertThat(lines)
-                .hasSameSizeAs(tests)
-                .first()
-                .asString()
-                .endsWith(tests.getFirst().commandLine("process"));
+        assertThat(lines).first().asString().endsWith(tests.getFirst().commandLine("process"));
+    }
+
+    @Test
+    void clusterHasPausesAndKillsWithinTheFirstMinute() {
+        var ends = new ArrayList<Duration>();
+        search(test -> {
+            ends.add(now);
+            return result(test, QUICK, GOOD);
+        });
+
+        assertThat(tests.get(1).nodes()).isEqualTo(3);
+        assertThat(tests.get(1).schedule().steps()).extracting(Step::nemesis).contains("pause", "kill");
+        assertThat(ends.get(1)).isLessThan(Duration.ofMinutes(1));
     }
 
     @Test
