@@ -204,7 +204,7 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Command(description = "Cuts a server off from the other servers. Clients still reach it.")
     int isolate(@Parameters(paramLabel = "N") String server) {
-        return send(List.of("isolate", server));
+        return cut(List.of("isolate", server));
     }
 
     @Command(
@@ -216,7 +216,14 @@ public final class ClusterCommand implements Callable<Integer> {
             @Parameters(paramLabel = "N,N,...", arity = "1..*") List<String> groups) {
         var words = new ArrayList<>(groups);
         words.addFirst(isOneWay ? "partition-one-way" : "partition");
-        return send(words);
+        return cut(words);
+    }
+
+    private int cut(List<String> words) {
+        int status = send(words);
+        out.println("see who leads with '" + cluster().command("status") + "', and end this with '"
+                + cluster().command("heal") + "'");
+        return status;
     }
 
     @Command(description = "Delays each message from and to a server, as in: slow n2 200ms.")
@@ -261,8 +268,13 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Command(description = "Stops all servers and keeps their data.")
     int stop() {
+        var state = cluster().state();
+        boolean wasRunning = state.members().stream().anyMatch(state::isAlive);
         cluster().stop();
-        out.println("stopped; the data is still in " + dataDir);
+        out.println(
+                wasRunning
+                        ? "stopped; the data is still in " + dataDir
+                        : "no server of the cluster in " + dataDir + " was running; --data-dir names another cluster");
         return OK;
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +93,11 @@ class ReplicatedCounterTest {
         String source = Files.readString(Path.of("src/test/java/io/raftkv/raft/example/" + example + ".java"));
         String shown = source.substring(source.indexOf("/** ")).strip();
         assertThat(shown.lines().count()).isLessThanOrEqualTo(MAX_LINES);
-        assertThat(Files.readString(Path.of("docs", page))).contains(shown);
+        String manual = Files.readString(Path.of("docs", page));
+        assertThat(manual).contains(shown);
+        assertThat(source)
+                .contains(manual.lines()
+                        .filter(line -> line.startsWith("import "))
+                        .collect(Collectors.joining("\n")));
     }
 }
