@@ -158,6 +158,26 @@ jobs:
           mvn -B verify -DskipITs -Dtest=PlantedMistakesTest -Dsurefire.failIfNoSpecifiedTests=false
           -Draftkv.jepsen.trial-seconds=60
 
+  mutation:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # PIT changes the core in a thousand small ways. The core's tests, and the judge of the exercises, must notice each.
+      - run: >
+          mvn -B -ntp -Ppit -pl raft-core/exercises -am test -Dthreads=2
+          -Draftkv.pit.report=true -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: pit-report
+          path: raft-core/target/pit-reports
+
   search:
     runs-on: ubuntu-latest
     timeout-minutes: 60

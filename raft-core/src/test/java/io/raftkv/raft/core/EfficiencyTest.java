@@ -117,6 +117,19 @@ class EfficiencyTest {
     }
 
     @Test
+    void candidateWhoseTimeoutElapsesAsksBeforeItStartsAnotherTerm() { // D 9.6
+        Solo server = Solo.follower();
+        server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2));
+        server.receive(new PreVoteResponse(1, 1, 0, true));
+        server.receive(new PreVoteResponse(2, 1, 0, true));
+        server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2));
+        String cost = "a candidate starts each further term without a pre-vote, so it deposes a working leader when it"
+                + " returns from a partition";
+        assertThat(server.raft().role()).withFailMessage(cost).isEqualTo(RoleName.PRE_CANDIDATE);
+        assertThat(server.raft().currentTerm()).withFailMessage(cost).isEqualTo(1);
+    }
+
+    @Test
     void voteIsWrittenOnlyWhenItChanges() { // P Figure 2, State
         Solo voter = Solo.started(3, PersistentState.EMPTY);
         var request = new RequestVote(2, 1, 5, LogPosition.ORIGIN, RequestVote.Reason.ELECTION_TIMEOUT);

@@ -160,17 +160,6 @@ class ElectionTest {
     }
 
     @Test
-    void candidateWhoseTimeoutElapsesAsksBeforeItStartsAnotherTerm() { // D 9.6
-        Solo server = Solo.follower();
-        server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2));
-        server.receive(new PreVoteResponse(1, 1, 0, true));
-        server.receive(new PreVoteResponse(2, 1, 0, true));
-        server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(2));
-        assertThat(server.raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
-        assertThat(server.raft().currentTerm()).isEqualTo(1);
-    }
-
-    @Test
     void serverThatReturnsFromAPartitionDoesNotDisturbTheLeader() { // disruptive server, D 4.2.3 and 9.6
         var cluster = Cluster.of(3);
         cluster.elect(1);

@@ -34,11 +34,11 @@ class LogTest {
 
     @Test
     void uncommittedBytesAreThoseOfTheEntriesAfterTheCommitIndex() {
-        Log log = log(1, 1, 1, 1, 1);
+        Log log = log(1, 1, 1);
         log.commitUpTo(1, effects);
         log.commitUpTo(2, effects);
-        assertThat(log.uncommittedBytes()).isEqualTo(3 * ENTRY);
-        log.reconcile(List.of(entry(4, 2)), effects);
+        assertThat(log.uncommittedBytes()).isEqualTo(ENTRY);
+        log.reconcile(List.of(entry(3, 2), entry(4, 2)), effects);
         assertThat(log.uncommittedBytes()).isEqualTo(2 * ENTRY);
     }
 

@@ -57,6 +57,15 @@ class RulesTest {
     }
 
     @Test
+    void commitIsNotedOnlyWhenTheCommitIndexRises() {
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        assertThat(leader.acknowledge(3, 1).rules()).doesNotContain(Rule.COMMIT);
+        var heartbeat = new AppendEntries(2, 1, 1, new LogPosition(1, 1), List.of(), 0, 0);
+        assertThat(Solo.follower(1).receive(heartbeat).rules()).doesNotContain(Rule.APPEND_ENTRIES_5);
+    }
+
+    @Test
     void nothingIsNotedWhenNobodyFollows() {
         var raft = Solo.follower().raft();
         var effects = new Effects();

@@ -157,6 +157,17 @@ class SnapshotTest {
     }
 
     @Test
+    void followerThatWaitsForASnapshotIsToldOfEachNewCommitIndex() {
+        var solo = needingASnapshot(0);
+        solo.propose();
+        solo.acknowledge(1, 6);
+        assertThat(sent(solo.acknowledge(2, 6)))
+                .filteredOn(message -> message.to() == 3)
+                .extracting(message -> ((AppendEntries) message).leaderCommit())
+                .containsExactly(6L);
+    }
+
+    @Test
     void whatFollowsASnapshotOnItsWayIsNotForgotten() {
         var cluster = waitingForASnapshot();
         propose(cluster, 1, 5);

@@ -66,6 +66,13 @@ record LiteralSolution(String exercise, String style, Map<String, String> bodies
                             """),
                     List.of()),
             new LiteralSolution(
+                    "elections",
+                    "starts the next term at once when an election times out",
+                    Map.of(
+                            "Candidate.onTick",
+                            "return raft.now() < electionDeadline ? this : start(RequestVote.Reason.ELECTION_TIMEOUT, raft);"),
+                    List.of("without a pre-vote")),
+            new LiteralSolution(
                     "commit-rule",
                     "looks for an N from the end of the log",
                     Map.of("Leader.advanceCommitIndex", """
