@@ -73,9 +73,12 @@ final class WorldView {
     private static void putDisk(ModelServer server, Map<String, Object> view) {
         ModelDisk disk = server.written();
         ModelDisk durable = server.durable();
-        view.put("term", disk.currentTerm());
-        view.put("votedFor", disk.votedFor());
-        view.put("termForced", disk.currentTerm() == durable.currentTerm() && disk.votedFor() == durable.votedFor());
+        // A wrong core may have another term or vote in its memory than it has written.
+        long term = server.isRunning() ? server.raft().currentTerm() : disk.currentTerm();
+        long votedFor = server.isRunning() ? server.raft().votedFor() : disk.votedFor();
+        view.put("term", term);
+        view.put("votedFor", votedFor);
+        view.put("termForced", term == durable.currentTerm() && votedFor == durable.votedFor());
         view.put("snapshot", disk.startIndex());
         view.put("snapshotTerm", disk.snapshot().lastIncluded().term());
         view.put("log", disk.log().stream().map(entry -> entry(entry, durable)).toList());

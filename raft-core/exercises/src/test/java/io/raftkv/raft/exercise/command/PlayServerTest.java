@@ -50,6 +50,16 @@ class PlayServerTest {
     }
 
     @Test
+    void voteThatACoreHasForgottenIsNotShown() throws IOException {
+        Path raft = folder.sourceOf("Raft");
+        Files.writeString(raft, Files.readString(raft).replace("votedFor = state.votedFor();", ""));
+        ask("", "");
+
+        assertThat(ask("act", "3 WITHOUT_PRE_VOTE t1 x1")).contains("\"votedFor\":1");
+        assertThat(ask("act", "3 WITHOUT_PRE_VOTE t1.x1 s1")).doesNotContain("\"votedFor\":1");
+    }
+
+    @Test
     void onlyThePrintedAddressIsAnswered() throws IOException {
         assertThat(send(page.getAuthority(), "/", "")).startsWith("HTTP/1.1 403");
         assertThat(send("other.test:" + page.getPort(), page.getPath(), "")).startsWith("HTTP/1.1 403");
