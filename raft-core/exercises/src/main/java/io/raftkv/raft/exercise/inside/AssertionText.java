@@ -15,8 +15,9 @@ final class AssertionText {
     /** AssertJ's messages, after the description that a test may have given. */
     private static final Pattern OF_ASSERTJ = Pattern.compile("(?:\\[(.*?)] )?((?:expected:|Expect).*)");
 
-    /** The message and the line of an assertion inside another one. */
-    private static final Pattern NESTED = Pattern.compile(".*? -- failure 1 -- (.*?) at \\S+\\.java:(\\d+)\\).*");
+    /** The message of an assertion inside another one. AssertJ words it differently if JUnit is on the class path. */
+    private static final Pattern NESTED =
+            Pattern.compile(".*?(?:-- failure 1 --|failed: 1\\)) (.*?)(?: at \\S+\\.java:\\d+\\).*)?");
 
     private static final Pattern NUMBER = Pattern.compile("\\b(\\d+)L\\b");
 
@@ -32,10 +33,9 @@ final class AssertionText {
         if (!parts.matches() || place.isEmpty()) {
             return message;
         }
-        int line = nested.matches()
-                ? Integer.parseInt(nested.group(2))
-                : place.get().getLineNumber();
-        String value = checkedValue(Template.tests().getOrDefault(test, ""), line);
+        int line = place.get().getLineNumber();
+        String value = (nested.matches() ? "a part of " : "")
+                + checkedValue(Template.tests().getOrDefault(test, ""), line);
         boolean isTime = value.toLowerCase(Locale.ROOT).contains("deadline");
         String finding = NUMBER.matcher(parts.group(2))
                 .replaceAll(number -> isTime ? seconds(number.group(1)) : number.group(1))

@@ -34,11 +34,10 @@ public final class Camera {
     /** More messages in one step would make each later step slow. */
     private static final int MAX_MESSAGES = 2_000;
 
-    /** Each is more than ten times what the project's core needs. */
-    private static final long MAX_STEPS_IN_TRIAL = 500_000;
+    /** The longest test takes the project's core about 200,000 steps and 16 million lines, and each search takes less. */
+    private static final long MAX_STEPS_IN_TRIAL = 1_000_000;
 
-    private static final long MAX_STEPS_IN_SEARCH = 5_000_000;
-    private static final long MAX_LINES_IN_AVERAGE_STEP = 1_000;
+    private static final long MAX_LINES_IN_TRIAL = 400_000_000;
 
     private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
 
@@ -50,20 +49,11 @@ public final class Camera {
 
     private Camera() {}
 
-    /** Allows the core the steps and lines of one trial. */
+    /** Allows the core the steps and lines of one trial, or of one search. */
     static void beginTrial() {
-        allow(MAX_STEPS_IN_TRIAL);
-    }
-
-    /** Allows the core the steps and lines of a search, which tries many runs. */
-    static void beginSearch() {
-        allow(MAX_STEPS_IN_SEARCH);
-    }
-
-    private static void allow(long steps) {
         linesInStep = 0;
-        stepsLeft = steps;
-        linesLeft = steps * MAX_LINES_IN_AVERAGE_STEP;
+        stepsLeft = MAX_STEPS_IN_TRIAL;
+        linesLeft = MAX_LINES_IN_TRIAL;
     }
 
     static <T> T film(Take newTake, Supplier<T> trial) {

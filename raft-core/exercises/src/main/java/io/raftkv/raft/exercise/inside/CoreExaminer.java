@@ -148,7 +148,7 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public Optional<Failure> search(Search search, boolean hasPreVote) {
-        Camera.beginSearch();
+        Camera.beginTrial();
         return new StateSpace(search.bounds(), elections(hasPreVote))
                 .lookingAhead()
                 .search(progress -> progress.steps() < search.events())
@@ -187,7 +187,7 @@ public final class CoreExaminer implements Examiner {
     @Override
     public Optional<Failure> findWrongAnswer(boolean hasPreVote) {
         Stream<String> random = LongStream.range(0, RANDOM_SCRIPTS).mapToObj(FaultScripts::random);
-        Camera.beginSearch();
+        Camera.beginTrial();
         return Stream.concat(FaultScripts.FOR_WRONG_ANSWERS.stream(), random)
                 .flatMap(script -> play(script, hasPreVote, GuaranteeBroken.class::isInstance).stream())
                 .findFirst();
@@ -195,7 +195,7 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public Optional<Failure> findOutage(boolean hasPreVote) {
-        Camera.beginSearch();
+        Camera.beginTrial();
         return FaultScripts.FOR_OUTAGES.stream()
                 .flatMap(script -> play(script, hasPreVote, thrown -> true).stream())
                 .findFirst();
@@ -224,7 +224,7 @@ public final class CoreExaminer implements Examiner {
         if (!(failure instanceof IllegalStateException) || actions.isEmpty()) {
             return actions; // Shortening knows only failed checks
         }
-        Camera.beginSearch();
+        Camera.beginTrial();
         try {
             return Shortening.of(newRun, actions);
         } catch (RuntimeException otherBug) {

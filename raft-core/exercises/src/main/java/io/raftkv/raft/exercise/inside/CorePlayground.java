@@ -36,7 +36,7 @@ public final class CorePlayground implements Playground {
 
     @Override
     public String shorten(Run run) {
-        Camera.beginSearch();
+        Camera.beginTrial();
         return Explorer.shorten(run.size(), Elections.valueOf(run.elections()), run.actions());
     }
 
