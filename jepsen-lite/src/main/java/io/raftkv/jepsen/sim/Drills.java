@@ -50,6 +50,9 @@ final class Drills {
 
     private static final Duration OUTAGE = Duration.ofSeconds(25);
 
+    /** Enough for an election, and for revoking a lease. */
+    private static final Duration AFTER_JUMP = Duration.ofSeconds(4);
+
     /** One run of so many has an outage, which takes longer than the other drills. */
     private static final int RUNS_PER_OUTAGE = 10;
 
@@ -233,6 +236,26 @@ final class Drills {
                 .filter(ended ->
                         simulation.now() - begun < OUTAGE.plus(PATIENCE).toNanos())
                 .map(ended -> "a lease of " + LEASE.toSeconds() + " s ended in an outage of " + OUTAGE.toSeconds()
-                        + " s, during which there was no leader to renew it");
+                        + " s, during which there was no leader to renew it")
+                .or(() -> leaseInClockJump(leader));
+    }
+
+    /** A jump of the clocks must not count against a lease either, because its client has had no time to renew it. */
+    private Optional<String> leaseInClockJump(long server) {
+        var granted = drilled.answerTo(server, store -> store.grantLease(Etcd.grant(0, LEASE.toSeconds())));
+        long begun = simulation.now();
+        if (granted.isEmpty()) {
+            return Optional.empty();
+        }
+        simulation.runFor(Duration.ofSeconds(1)); // until all members count its time
+        cluster.trace().note(simulation.now(), "drill: all clocks jump ahead");
+        cluster.ids().forEach(id -> cluster.clock(id).jump(OUTAGE));
+        simulation.runFor(AFTER_JUMP);
+        var renewal = Etcd.keepAlive(granted.get().getID());
+        return drilled.answerTo(server, store -> store.keepAlive(renewal))
+                .filter(renewed -> renewed.getTTL() <= 0)
+                .map(ended -> "a lease of " + LEASE.toSeconds() + " s ended after "
+                        + Duration.ofNanos(simulation.now() - begun).toSeconds() + " s, because the clocks jumped by "
+                        + OUTAGE.toSeconds() + " s");
     }
 }

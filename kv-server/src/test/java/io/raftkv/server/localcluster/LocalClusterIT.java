@@ -47,7 +47,8 @@ class LocalClusterIT {
 
     @AfterAll
     static void stopEndsTheSupervisorToo() throws Exception {
-        cluster(0, "stop");
+        assertThat(cluster(0, "stop")).startsWith("stopped");
+        assertThat(cluster(0, "stop")).contains("no server of the cluster");
         assertThat(supervisor.process().isAlive()).isFalse();
         assertThat(cluster(2, "heal")).contains("is not running");
     }
@@ -62,7 +63,7 @@ class LocalClusterIT {
         try (var first = clientOf(1);
                 var second = clientOf(2)) {
             patiently().until(() -> first.put("news", "old") != null);
-            assertThat(cluster(0, "isolate", "1")).contains("n1 is cut off from n2, n3");
+            assertThat(cluster(0, "isolate", "1")).contains("n1 is cut off from n2, n3", "cluster heal");
             patiently().until(() -> second.put("news", "new") != null);
 
             var stale = Get.of("news").consistency(Get.Consistency.SERIALIZABLE);
