@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +80,8 @@ final class Supervisor implements AutoCloseable {
         Path directory = plain.directory();
         Path kept = ServerLauncher.traces(directory);
         Path traces = Files.createDirectories(Files.isDirectory(kept) ? kept : directory.resolve("live"));
+        Files.setPosixFilePermissions(
+                traces, PosixFilePermissions.fromString("rwx------")); // they show keys and values
         var files = members.stream().map(member -> member.traceFile(traces)).toList();
         network = new LocalNetwork(members);
         clients = new LocalClients(pace.clientTimeout);

@@ -74,6 +74,10 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     public static CompletionStage<FullHttpResponse> answer(HttpEndpoints endpoints, HttpRequest request) {
         var method = request.method();
         var uri = request.uri();
+        if (method.equals(HttpMethod.POST) && isOfAnotherOrigin(request)) {
+            return CompletableFuture.completedFuture(responseOf(HttpAnswer.text(
+                    HttpResponseStatus.FORBIDDEN.code(), "403: web pages of another origin have no access")));
+        }
         return endpoints.answer(method.name(), uri, request.headers()).thenApply(answer -> {
             var response = responseOf(answer);
             if (answer.status() == HttpResponseStatus.METHOD_NOT_ALLOWED.code() || method.equals(HttpMethod.OPTIONS)) {
@@ -81,6 +85,16 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
             }
             return method.equals(HttpMethod.HEAD) ? response.replace(Unpooled.EMPTY_BUFFER) : response;
         });
+    }
+
+    /**
+     * Whether a web page of another origin has made this request. Browsers send requests of any page to any server, so a page
+     * could otherwise change a server that only its reader can reach.
+     */
+    public static boolean isOfAnotherOrigin(HttpRequest request) {
+        var origin = request.headers().get(HttpHeaderNames.ORIGIN);
+        var host = String.valueOf(request.headers().get(HttpHeaderNames.HOST));
+        return origin != null && !origin.equals("http://" + host) && !origin.equals("https://" + host);
     }
 
     /** The response to a request that cannot be parsed. */

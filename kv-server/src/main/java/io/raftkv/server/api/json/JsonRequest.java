@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.ssl.SslHandler;
+import io.raftkv.server.observe.HttpConnection;
 import io.raftkv.server.observe.HttpEndpoints;
 import java.util.Locale;
 import java.util.Map;
@@ -22,14 +23,8 @@ record JsonRequest(HttpRequest request) {
     /** Other metadata of gRPC can be sent in headers that begin like this. */
     private static final String METADATA_PREFIX = "grpc-metadata-";
 
-    /**
-     * Browsers send requests of any web page to any server, and add its origin. Otherwise, a page could write to a server
-     * that only its reader can reach.
-     */
     void refuseOtherOrigins() {
-        var origin = request.headers().get(HttpHeaderNames.ORIGIN);
-        var host = String.valueOf(request.headers().get(HttpHeaderNames.HOST));
-        if (origin != null && !origin.equals("http://" + host) && !origin.equals("https://" + host)) {
+        if (HttpConnection.isOfAnotherOrigin(request)) {
             throw Status.PERMISSION_DENIED
                     .withDescription("etcdserver: web pages of another origin have no access")
                     .asRuntimeException();

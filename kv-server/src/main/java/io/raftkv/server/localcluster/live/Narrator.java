@@ -41,6 +41,7 @@ final class Narrator {
             }
         }
         if (line.changesState()) {
+            addLostEntries(line, before, told);
             addNewLeader(line, before, told);
         }
         if (told.isEmpty() || told.equals(lastTold.put(line.server(), told))) {
@@ -69,11 +70,7 @@ final class Narrator {
                         ? "steps down: " + sender(line) + " has the higher term " + term(line, before)
                         : "";
             case START_TRANSFER -> "begins to transfer its leadership";
-            case APPEND_ENTRIES_3 -> discarded(line, before);
             case SEND_SNAPSHOT -> "sends a snapshot: a follower needs entries that it has compacted";
-            case INSTALL_SNAPSHOT ->
-                "installs a snapshot up to entry " + number(line.change(), "after", "commitIndex") + " from "
-                        + sender(line);
             default -> "";
         };
     }
@@ -85,13 +82,17 @@ final class Narrator {
         }
     }
 
-    private String discarded(TraceLine line, JsonObject before) {
-        return line.writes("Truncate").stream()
-                .map(truncate -> number(before, "last", "index") - number(truncate, "fromIndex") + 1)
-                .map(count -> "discards " + count + " uncommitted " + (count == 1 ? "entry" : "entries")
-                        + ": the log of " + sender(line) + " differs")
-                .findFirst()
-                .orElse("");
+    /** Looks at the writes and not at the rules, because a student's core names no rules. */
+    private void addLostEntries(TraceLine line, JsonObject before, List<String> told) {
+        for (JsonObject truncate : line.writes("Truncate")) {
+            long count = number(before, "last", "index") - number(truncate, "fromIndex") + 1;
+            told.add("discards " + count + " uncommitted " + (count == 1 ? "entry" : "entries") + ": the log of "
+                    + sender(line) + " differs");
+        }
+        if (!line.writes("Reset").isEmpty()) {
+            told.add("installs a snapshot up to entry " + number(line.change(), "after", "commitIndex") + " from "
+                    + sender(line));
+        }
     }
 
     private String sender(TraceLine line) {

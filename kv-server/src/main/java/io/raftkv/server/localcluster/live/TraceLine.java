@@ -75,6 +75,9 @@ record TraceLine(String text) {
 
     /** The writes of one kind, such as {@code Truncate}, in this step. */
     List<JsonObject> writes(String kind) {
+        if (!text.contains(kind + "\"")) {
+            return List.of();
+        }
         JsonArray writes = parse().getAsJsonObject("effects").getAsJsonArray("writes");
         return writes == null
                 ? List.of()

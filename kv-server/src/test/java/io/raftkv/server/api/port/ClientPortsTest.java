@@ -153,6 +153,20 @@ class ClientPortsTest {
         assertThat(action.headers().firstValue("allow")).contains("POST, OPTIONS");
     }
 
+    /** A page can change something, such as the clock of a server with fault injection. */
+    @Test
+    void webPageOfAnotherOriginCannotPostToAPage() throws Exception {
+        var post = HttpRequest.newBuilder(uri(ports.clientPorts().getFirst(), "/hello"))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .header("Origin", "http://example.org")
+                .build();
+
+        assertThat(HttpClient.newHttpClient()
+                        .send(post, HttpResponse.BodyHandlers.ofString())
+                        .statusCode())
+                .isEqualTo(403);
+    }
+
     /** HAProxy checks servers like this by default. A web page of another origin learns that it has no access. */
     @Test
     void serverAndPagesAnswerOptionsWithoutGivingAccessToOtherOrigins() throws Exception {

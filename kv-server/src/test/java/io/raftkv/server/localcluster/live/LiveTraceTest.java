@@ -92,6 +92,23 @@ class LiveTraceTest {
     }
 
     @Test
+    void lossesOfEntriesAreToldEvenIfTheCoreNamesNoRule() throws IOException {
+        String input = "{\"message\":{\"from\":2}}";
+        write(
+                1,
+                input,
+                "",
+                "\"writes\":[{\"kind\":\"Write.Truncate\",\"fromIndex\":5}]",
+                "\"last\":{\"index\":4,\"term\":1}}");
+        write(1, input, "", "\"writes\":[{\"kind\":\"Write.Reset\"}]", "\"commitIndex\":9}");
+        trace.poll();
+        assertThat(told)
+                .containsExactly(
+                        "n1 discards 1 uncommitted entry: the log of n2 differs",
+                        "n1 installs a snapshot up to entry 9 from n2");
+    }
+
+    @Test
     void serverThatIsCutOffDoesNotRepeatItself() throws IOException {
         step(1, "ASK_BEFORE_ELECTION", "", "");
         step(1, "ASK_BEFORE_ELECTION", "", "");

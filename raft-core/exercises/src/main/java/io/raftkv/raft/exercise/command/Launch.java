@@ -13,9 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Runs another program of raft-kv with a student's core in place of the project's. */
 final class Launch {
@@ -40,7 +40,9 @@ final class Launch {
 
     /** Whether these arguments of {@code cluster} start a cluster, and do not only control one that runs. */
     static boolean startsCluster(List<String> arguments) {
-        return arguments.isEmpty() || arguments.getFirst().startsWith("-");
+        return IntStream.range(0, arguments.size())
+                .noneMatch(i -> arguments.get(i).matches("[a-z]+")
+                        && (i == 0 || !arguments.get(i - 1).equals("--data-dir")));
     }
 
     /** The command that controls the cluster of this folder. Its data is apart, because a wrong core can damage it. */
@@ -57,7 +59,11 @@ final class Launch {
     /** The command that starts that cluster. */
     ProcessBuilder cluster(List<String> arguments, Core core, CompiledCore compiled) throws IOException {
         var all = new ArrayList<>(arguments);
-        if (Collections.disjoint(arguments, List.of("--plain", "--in-process"))) {
+        if (arguments.contains("--plain")) {
+            throw new Unusable(
+                    "with --plain, a restarted server would run the project's core and not yours; leave it out");
+        }
+        if (!arguments.contains("--in-process")) {
             String page = ExplorerPage.of("", folder.exercise().codeOf(core));
             all.addFirst("--page=" + folder.writeResult("live.html", page));
         }

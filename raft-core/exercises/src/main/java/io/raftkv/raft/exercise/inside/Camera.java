@@ -80,8 +80,9 @@ public final class Camera {
         if (take != null) {
             take.ran(type, number);
         }
-        if (++linesInStep > MAX_LINES) {
-            linesInStep = 0;
+        // The first crash leaves room for describing the state. If the core catches it, each line fails from the second
+        // on.
+        if (++linesInStep == MAX_LINES || linesInStep >= 2 * MAX_LINES) {
             throw new Crash("it never finishes a step; look for an endless loop" + placeOf(new Throwable()));
         }
         linesLeft--;

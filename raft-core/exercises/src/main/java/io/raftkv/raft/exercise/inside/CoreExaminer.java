@@ -142,6 +142,10 @@ public final class CoreExaminer implements Examiner {
             run.act(action);
             return true;
         } catch (IllegalArgumentException impossible) {
+            if (Stream.of(impossible.getStackTrace())
+                    .anyMatch(frame -> frame.getClassName().equals(Raft.class.getName()))) {
+                throw new Camera.Crash(Camera.describe(impossible)); // at a restart, which no guard watches
+            }
             return false;
         }
     }
@@ -186,11 +190,25 @@ public final class CoreExaminer implements Examiner {
 
     @Override
     public Optional<Failure> findWrongAnswer(boolean hasPreVote) {
-        Stream<String> random = LongStream.range(0, RANDOM_SCRIPTS).mapToObj(FaultScripts::random);
         Camera.beginTrial();
-        return Stream.concat(FaultScripts.FOR_WRONG_ANSWERS.stream(), random)
+        return scriptsForWrongAnswers()
                 .flatMap(script -> play(script, hasPreVote, GuaranteeBroken.class::isInstance).stream())
                 .findFirst();
+    }
+
+    @Override
+    public Optional<Failure> findWrongAnswerOrStop(boolean hasPreVote) {
+        return scriptsForWrongAnswers()
+                .flatMap(script -> {
+                    Camera.beginTrial();
+                    return play(script, hasPreVote, IllegalStateException.class::isInstance).stream();
+                })
+                .findFirst();
+    }
+
+    private static Stream<String> scriptsForWrongAnswers() {
+        Stream<String> random = LongStream.range(0, RANDOM_SCRIPTS).mapToObj(FaultScripts::random);
+        return Stream.concat(FaultScripts.FOR_WRONG_ANSWERS.stream(), random);
     }
 
     @Override

@@ -104,6 +104,9 @@ public interface Examiner {
     /** Looks for a short run in which a client loses a write, reads a stale value, or sees a write applied twice. */
     Optional<Failure> findWrongAnswer(boolean hasPreVote);
 
+    /** The same runs, in which it is also a failure if a server stops. So an empty result means that all have finished. */
+    Optional<Failure> findWrongAnswerOrStop(boolean hasPreVote);
+
     /** Looks for a run in which a server stops, or in which the cluster serves no client although all faults are over. */
     Optional<Failure> findOutage(boolean hasPreVote);
 

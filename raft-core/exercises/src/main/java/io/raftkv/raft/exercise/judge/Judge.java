@@ -100,7 +100,7 @@ public final class Judge {
                 .findFirst();
         Part randomRuns = each(SEEDS, "random runs", seed -> examiner.runAtRandom(seed, exam.hasPreVote()));
         Part clients = () -> report(
-                examiner.findWrongAnswer(exam.hasPreVote()).or(() -> examiner.findOutage(exam.hasPreVote())),
+                examiner.findWrongAnswerOrStop(exam.hasPreVote()).or(() -> examiner.findOutage(exam.hasPreVote())),
                 "runs with clients, who get correct answers during and after faults");
         // The name of a failing test would give a bug away.
         return exercise.isBugHunt()

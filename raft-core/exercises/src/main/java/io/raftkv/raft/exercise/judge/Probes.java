@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.InsnList;
 import org.objectweb.asm.tree.InsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.JumpInsnNode;
 import org.objectweb.asm.tree.LabelNode;
 import org.objectweb.asm.tree.LdcInsnNode;
@@ -39,6 +41,8 @@ final class Probes {
             "java/("
                     + "lang/System\\.(nanoTime|currentTimeMillis|exit)|lang/Math\\.random|time/\\w+\\.now"
                     + "|util/(Splittable)?Random\\.<init>|util/concurrent/(ThreadLocalRandom|Executors|CompletableFuture).*"
+                    + "|util/(UUID\\.randomUUID|Date\\.<init>|Calendar\\..*|random/RandomGenerator\\.(getDefault|of))|security/.*"
+                    + "|time/(Clock|InstantSource)\\.system.*"
                     + "|lang/(Thread|Runtime|ProcessBuilder)\\..*|io/(File|InputStream).*|util/(Scanner|Timer).*|nio/file/.*|net/.*)");
 
     private Probes() {}
@@ -71,8 +75,7 @@ final class Probes {
             for (AbstractInsnNode node : method.instructions) {
                 if (node instanceof LineNumberNode number) {
                     line = number.line;
-                } else if (node instanceof MethodInsnNode call
-                        && IMPURE.matcher(call.owner + "." + call.name).matches()) {
+                } else if (calledBy(node) instanceof MethodInsnNode call && isImpure(call)) {
                     found.add(type.sourceFile + ":" + line + ": " + call.owner.replace('/', '.')
                             + (call.name.equals("<init>") ? "" : "." + call.name)
                             + " is not allowed, because every run must be repeatable. The core has no threads and no"
@@ -81,6 +84,21 @@ final class Probes {
             }
         }
         return found;
+    }
+
+    /** For a method reference, the call that it stands for. */
+    private static AbstractInsnNode calledBy(AbstractInsnNode node) {
+        return node instanceof InvokeDynamicInsnNode dynamic
+                        && dynamic.bsmArgs.length > 1
+                        && dynamic.bsmArgs[1] instanceof Handle method
+                ? new MethodInsnNode(Opcodes.INVOKESTATIC, method.getOwner(), method.getName(), method.getDesc())
+                : node;
+    }
+
+    private static boolean isImpure(MethodInsnNode call) {
+        String name = call.owner + "." + call.name;
+        return IMPURE.matcher(name).matches()
+                || (name + call.desc).equals("java/util/Collections.shuffle(Ljava/util/List;)V");
     }
 
     private static void watchCalls(InsnList code) {

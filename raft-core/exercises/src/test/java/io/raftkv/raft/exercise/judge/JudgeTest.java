@@ -223,6 +223,14 @@ class JudgeTest {
     }
 
     @Test
+    void endlessLoopIsStoppedEvenIfItCatchesEverything() throws IOException {
+        String loop =
+                "while (response.voteGranted()) { try { while (response.voteGranted()) {} } catch (Throwable t) {} }";
+
+        assertThat(failed(checkCounting(loop)).what()).contains("endless loop");
+    }
+
+    @Test
     void exceptionIsShownWithItsLineAndWhatTheCodePrinted() throws IOException {
         var failed =
                 failed(checkCounting("System.out.println(\"from \" + response.from()); int[] none = {}; none[0]++;"));
@@ -233,11 +241,14 @@ class JudgeTest {
 
     @Test
     void clockOrRandomNumbersOfItsOwnAreRefused() throws IOException {
-        assertThat(checkCounting("System.nanoTime(); new java.util.Random();"))
+        assertThat(
+                        checkCounting(
+                                "System.nanoTime(); new java.util.Random(); java.util.UUID.randomUUID();"
+                                        + " java.util.Collections.shuffle(null); java.util.function.LongSupplier time = System::nanoTime;"))
                 .isInstanceOfSatisfying(
                         Verdict.NotRunnable.class,
                         refused -> assertThat(refused.errors())
-                                .hasSize(2)
+                                .hasSize(5)
                                 .allMatch(error -> error.matches("Candidate.java:\\d+: .* is not allowed.*")));
     }
 
