@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Holds the core's tests and the judge against PIT's mutants of the core. It reads the report of the profile {@code pit}. */
+@Tag("slow")
 @EnabledIfSystemProperty(named = "raftkv.pit.report", matches = "true", disabledReason = "needs PIT's report")
 class MutantsTest {
 
