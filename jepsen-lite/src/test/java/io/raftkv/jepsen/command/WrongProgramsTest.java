@@ -136,14 +136,14 @@ class WrongProgramsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --nodes n1 --rate 5                  | 21 ok
+            --nodes n1 --rate 5                  | 51 ok
             --nodes n1,n2 --rate 5               | 2 of 2 nodes answered
-            --node-count 1 --rate 2.5            | 11 ok
+            --node-count 1 --rate 2.5            | 26 ok
             --node-count 1 --log-net-send        | clients -> n1: c1 echo
             --nodes 1 --log-net-send --log-net-recv | n1 -> clients: c1 echo_ok
             """)
     void flagsOfMaelstromsTutorialMeanWhatTheyMeanThere(String flags, String expected) {
-        ExampleRun run = run("echo", "none", "--time-limit 4 " + flags);
+        ExampleRun run = run("echo", "none", "--time-limit 10 " + flags);
 
         run.assertGood();
         assertThat(run.output()).contains(expected);
