@@ -64,7 +64,7 @@ class ForeignRecordingsTest {
         assertThat(text(".server .name")).isEqualTo("ada|bob|S0");
         browser.evaluate("play.goTo(2) + ''");
         assertThat(text("#why")).contains("bob receives from ada: RequestVote", "votes for ada", "f:3");
-        assertThat(text(".token")).isEqualTo("Vote ✓");
+        assertThat(text(".token[data-to]")).isEqualTo("Vote ✓"); // not the copies that are still fading
     }
 
     @Test
