@@ -74,8 +74,8 @@ public final class ActiveFaults {
      */
     public List<Step> apply(Step step) {
         switch (step.fault()) {
-            case Fault.HealNetwork heal -> active.removeIf(fault -> ends(step, fault));
-            case Fault.HealClients heal -> active.removeIf(fault -> ends(step, fault));
+            case Fault.HealNetwork heal -> healNetwork(step);
+            case Fault.HealClients heal -> healNetwork(step);
             case Fault.HealClock(var target) -> {
                 return repair(step, target, Fault.HealClock::new);
             }
@@ -117,6 +117,11 @@ public final class ActiveFaults {
     /** Whether a repair heals the faults of a nemesis. */
     public static boolean ends(Step repair, String nemesis) {
         return repair.phase() == Step.Phase.START || repair.nemesis().equals(nemesis);
+    }
+
+    /** Ends the network faults that this step repairs: partitions and bad links, or those between clients and servers. */
+    private void healNetwork(Step step) {
+        active.removeIf(fault -> ends(step, fault));
     }
 
     private static boolean ends(Step repair, Active fault) {

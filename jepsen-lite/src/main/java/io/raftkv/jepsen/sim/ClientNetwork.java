@@ -56,7 +56,7 @@ final class ClientNetwork {
         return () -> harm.tookEffect;
     }
 
-    /** Makes all links work well. */
+    /** Makes all links work well. {@link io.raftkv.jepsen.run.ActiveFaults} decides when a network fault ends. */
     void heal() {
         harms.clear();
     }
