@@ -96,6 +96,11 @@ final class CheckCommand extends Subcommand {
             throw badUsage("--format " + format + " needs --model, one of " + models());
         }
         if (OF_TRANSACTIONS.contains(model)) {
+            for (String limit : List.of("--time-limit", "--max-memory")) {
+                if (command().getParseResult().hasMatchedOption(limit)) {
+                    throw badUsage(limit + " does not apply to --model " + model + ", whose search needs no limit");
+                }
+            }
             var checker = transactionChecker();
             return files.stream()
                     .mapToInt(file -> checkTransactions(file, knownFormat, checker))

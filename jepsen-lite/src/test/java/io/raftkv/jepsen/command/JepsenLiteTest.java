@@ -55,6 +55,9 @@ class JepsenLiteTest {
         assertThat(run("check", "--format=edn", "--model=list-append", "--explain", writeSkew))
                 .isEqualTo(JepsenLite.VIOLATION);
         assertThat(text(err)).contains("G2");
+        assertThat(run("check", "--format=edn", "--model=list-append", "--time-limit=1s", writeSkew))
+                .isNotZero();
+        assertThat(text(err)).contains("--time-limit does not apply");
         assertThat(run(
                         "check",
                         "--format=edn",
