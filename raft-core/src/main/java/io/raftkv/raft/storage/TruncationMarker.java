@@ -31,6 +31,8 @@ final class TruncationMarker {
      * delete the new entries because of the old marker.
      */
     static void remove(Disk disk) throws IOException {
+        // First the deletions of segments, or some of these could come back without the marker.
+        disk.forceDirectory(Segment.DIRECTORY);
         disk.delete(PATH);
         disk.forceDirectory(Segment.DIRECTORY);
     }
