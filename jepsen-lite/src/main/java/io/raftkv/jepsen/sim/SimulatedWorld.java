@@ -5,6 +5,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.run.Conditions;
 import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
@@ -19,6 +20,7 @@ import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.sim.CrashDrill;
 import io.raftkv.raft.sim.Trace;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
@@ -33,6 +35,9 @@ import java.util.function.Function;
  * gives the same history, event by event.
  */
 public final class SimulatedWorld {
+
+    /** A drill takes as long as a few runs, and differs little from seed to seed. */
+    private static final int SEEDS_PER_CRASH_DRILL = 50;
 
     private SimulatedWorld() {}
 
@@ -175,6 +180,7 @@ public final class SimulatedWorld {
             findings.add(new Finding("test", Examination.both(tested, served)));
             run.tally().ifPresent(tally -> findings.add(tally.finding()));
             findings.add(run.checked());
+            crashDrill().ifPresent(findings::add);
         }
 
         @Override
@@ -185,6 +191,21 @@ public final class SimulatedWorld {
         @Override
         public String whyHistoriesDiffer() {
             return "the code or the file has changed";
+        }
+
+        /** Only some tests with random conditions have this drill, which has servers of its own. */
+        private Optional<Finding> crashDrill() {
+            long seed = plan.spec().seed();
+            if (plan.spec().conditions() != Conditions.DRAWN || Math.floorMod(seed, SEEDS_PER_CRASH_DRILL) != 2) {
+                return Optional.empty();
+            }
+            var result = CrashDrill.run(seed, /* isHosted= */ Math.floorDiv(seed, SEEDS_PER_CRASH_DRILL) % 2 == 0);
+            return Optional.of(new Finding(
+                    "crash points",
+                    result.failure() == null
+                            ? new Verdict.Valid(result.restarts()
+                                    + " restarts after crashes between two disk operations lost nothing")
+                            : new Verdict.Invalid(result.failure())));
         }
 
         private boolean hasKeyspaces() {

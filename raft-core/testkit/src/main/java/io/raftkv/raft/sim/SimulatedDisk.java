@@ -8,10 +8,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -44,12 +41,8 @@ public final class SimulatedDisk implements Disk {
     private final String name;
     private final RandomGenerator random;
 
-    /** The files as running servers see them, and as they would be after a power loss. */
-    private Map<String, StoredBytes> files = new TreeMap<>();
-
-    private final Map<String, StoredBytes> durableFiles = new TreeMap<>();
-    /** The paths that were created, renamed or deleted since their directory was last forced. */
-    private final Set<String> unforcedPaths = new TreeSet<>();
+    private FileTable files = new FileTable();
+    private Consumer<String> afterEachChange = operation -> {};
 
     private boolean locked;
     private Power power = Power.ON;
@@ -112,17 +105,40 @@ public final class SimulatedDisk implements Disk {
         power = Power.ON;
         tearsNextWrite = false;
         locked = false;
-        files = new TreeMap<>(durableFiles);
-        unforcedPaths.clear();
-        files.values().forEach(file -> file.losePower(random));
+        files.losePower(random);
     }
 
     /** A copy of this disk after a power loss that has kept nothing but what was forced. */
     SimulatedDisk afterPowerLoss() {
-        var copy = new SimulatedDisk(name + " after a power loss", random);
-        durableFiles.forEach((path, file) -> copy.files.put(path, file.durableCopy()));
-        copy.durableFiles.putAll(copy.files);
+        return with(files.durableCopy());
+    }
+
+    /** A copy after a power loss that has kept a random part of the sectors and paths that were not forced. */
+    SimulatedDisk afterRandomPowerLoss() {
+        SimulatedDisk copy = with(files.copy());
+        copy.files.force(path -> random.nextBoolean());
+        copy.losePower();
         return copy;
+    }
+
+    /** A copy for the next process, which finds everything, although not everything is durable. */
+    SimulatedDisk afterKill() {
+        return with(files.copy());
+    }
+
+    private SimulatedDisk with(FileTable others) {
+        var copy = new SimulatedDisk(name, random);
+        copy.files = others;
+        return copy;
+    }
+
+    /** Sets a listener for each operation that changes the disk, such as {@code rename to vote}. */
+    void afterEachChange(Consumer<String> listener) {
+        afterEachChange = listener;
+    }
+
+    void changed(String verb, String path) {
+        afterEachChange.accept(verb + " " + path);
     }
 
     /**
@@ -168,7 +184,7 @@ public final class SimulatedDisk implements Disk {
 
     /** From now on, the disk has room for only this many more bytes. A larger write fails after filling the disk. */
     public void leaveRoomFor(long bytes) {
-        capacityBytes = Math.addExact(usedBytes(), bytes);
+        capacityBytes = Math.addExact(files.bytes(), bytes);
     }
 
     /**
@@ -178,10 +194,10 @@ public final class SimulatedDisk implements Disk {
      * @throws IllegalArgumentException if the file or the byte does not exist
      */
     public void corrupt(String path, long offset) {
-        StoredBytes file = files.get(path);
+        StoredBytes file = files.visible().get(path);
         if (file == null || offset < 0 || offset >= file.size()) {
             throw new IllegalArgumentException(describe() + " has no byte " + offset + " in a file " + path
-                    + ", only these files: " + files.keySet());
+                    + ", only these files: " + files.visible().keySet());
         }
         unfaithful = true;
         damages++;
@@ -196,7 +212,7 @@ public final class SimulatedDisk implements Disk {
      * @throws IllegalArgumentException if the file does not exist or is empty
      */
     public long corrupt(String path) {
-        StoredBytes file = files.get(path);
+        StoredBytes file = files.visible().get(path);
         long offset = file == null || file.size() == 0 ? 0 : file.drawByteThatMatters(random);
         corrupt(path, offset);
         return offset;
@@ -204,8 +220,7 @@ public final class SimulatedDisk implements Disk {
 
     /** Deletes a file at once and for good, as a careless operator would. */
     public void erase(String path) {
-        files.remove(path);
-        durableFiles.remove(path);
+        files.erase(path);
     }
 
     /** How many bits were flipped. */
@@ -238,12 +253,12 @@ public final class SimulatedDisk implements Disk {
 
     /** The paths of all files, ascending. */
     public List<String> paths() {
-        return List.copyOf(files.keySet());
+        return List.copyOf(files.visible().keySet());
     }
 
     /** The size of a file in bytes, 0 if it does not exist. */
     long sizeOf(String path) {
-        StoredBytes file = files.get(path);
+        StoredBytes file = files.visible().get(path);
         return file == null ? 0 : file.size();
     }
 
@@ -266,13 +281,7 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public List<String> list(String directory) {
-        String prefix = directory.isEmpty() ? "" : directory + "/";
-        return files.keySet().stream()
-                .filter(path -> path.startsWith(prefix))
-                .map(path -> path.substring(prefix.length()).split("/", 2)[0])
-                .distinct()
-                .sorted()
-                .toList();
+        return files.namesIn(directory);
     }
 
     /** Does nothing, because here directories exist only as parts of paths. */
@@ -281,22 +290,22 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public boolean exists(String path) {
-        return files.containsKey(path);
+        return files.visible().containsKey(path);
     }
 
     @Override
     public DiskFile create(String path) throws IOException {
-        if (files.containsKey(path)) {
+        if (files.visible().containsKey(path)) {
             throw new FileAlreadyExistsException(describe() + "/" + path);
         }
-        files.put(path, new StoredBytes());
-        unforcedPaths.add(path);
+        files.set(path, new StoredBytes());
+        changed("create", path);
         return open(path);
     }
 
     @Override
     public DiskFile open(String path) throws IOException {
-        StoredBytes content = files.get(path);
+        StoredBytes content = files.visible().get(path);
         if (content == null) {
             throw new FileNotFoundException(describe() + "/" + path);
         }
@@ -305,19 +314,21 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        StoredBytes content = files.remove(from);
+        StoredBytes content = files.visible().get(from);
         if (content == null) {
             throw new FileNotFoundException(describe() + "/" + from);
         }
-        files.put(to, content);
-        unforcedPaths.add(from);
-        unforcedPaths.add(to);
+        files.set(from, null);
+        files.set(to, content);
+        changed("rename to", to);
     }
 
     @Override
     public void delete(String path) {
-        files.remove(path);
-        unforcedPaths.add(path);
+        if (exists(path)) {
+            files.set(path, null);
+            changed("delete", path);
+        }
     }
 
     @Override
@@ -326,12 +337,8 @@ public final class SimulatedDisk implements Disk {
             return;
         }
         String prefix = directory.isEmpty() ? "" : directory + "/";
-        for (String path : List.copyOf(unforcedPaths)) {
-            if (path.startsWith(prefix) && path.indexOf('/', prefix.length()) < 0) {
-                unforcedPaths.remove(path);
-                durableFiles.compute(path, (same, former) -> files.get(path)); // null removes it
-            }
-        }
+        files.force(path -> path.startsWith(prefix) && path.indexOf('/', prefix.length()) < 0);
+        changed("fsync", directory + "/");
     }
 
     /** Adds the duration of a force, and returns whether the force has any effect. */
@@ -363,11 +370,7 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public long usableBytes() {
-        return capacityBytes == UNLIMITED ? UNLIMITED : Math.max(0, capacityBytes - usedBytes());
-    }
-
-    private long usedBytes() {
-        return files.values().stream().mapToLong(StoredBytes::size).sum();
+        return capacityBytes == UNLIMITED ? UNLIMITED : Math.max(0, capacityBytes - files.bytes());
     }
 
     @Override

@@ -31,6 +31,7 @@ record SimulatedFile(SimulatedDisk disk, String path, StoredBytes content) imple
             at += length;
         }
         disk.written(content, Math.toIntExact(position), at);
+        disk.changed("write", path);
     }
 
     /** How many bytes of disk space are missing to extend the file to {@code end}. */
@@ -50,6 +51,7 @@ record SimulatedFile(SimulatedDisk disk, String path, StoredBytes content) imple
         if (disk.isWithoutPower()) {
             content.failToForce();
         }
+        disk.changed("truncate", path);
     }
 
     @Override
@@ -63,6 +65,7 @@ record SimulatedFile(SimulatedDisk disk, String path, StoredBytes content) imple
         }
         if (hasEffect) {
             content.force();
+            disk.changed("fsync", path);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.raftkv.raft.sim;
 
 import io.raftkv.raft.sim.Trace.Loss;
+import io.raftkv.raft.transport.Freight;
+import io.raftkv.raft.transport.RoundTrip;
 import io.raftkv.raft.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,11 +31,20 @@ public final class SimulatedNetwork {
     private final List<ObjLongConsumer<Parcel>> observers = new ArrayList<>();
     private LinkConditions usualConditions = LinkConditions.GOOD;
     private long deliveredSnapshotParts;
+    private boolean usesCodec;
 
     /** A good network, whose losses and deliveries {@code trace} records. */
     public SimulatedNetwork(Simulation simulation, Trace trace) {
         this.simulation = simulation;
         this.trace = trace;
+    }
+
+    /**
+     * From now on, each message that a server sends is encoded and decoded as on a real connection. If it is refused or
+     * changed by that, the next event throws an {@link AssertionError}.
+     */
+    public void useCodec() {
+        usesCodec = true;
     }
 
     // Faults.
@@ -160,6 +171,37 @@ public final class SimulatedNetwork {
 
     void disconnect(long server, SimulatedTransport receiver) {
         receivers.remove(server, receiver);
+    }
+
+    /** The message as it would come out of a real connection. */
+    Parcel throughCodec(Parcel parcel) {
+        if (!usesCodec) {
+            return parcel;
+        }
+        Freight sent = switch (parcel) {
+            case Parcel.OfMessage(var message) -> new Freight.OfMessage(parcel.from(), parcel.to(), 1, message);
+            case Parcel.OfSnapshot(var part) -> new Freight.OfSnapshot(parcel.from(), parcel.to(), 1, part);
+            case Parcel.OfFreight(var freight) -> freight;
+        };
+        try {
+            Freight received = RoundTrip.of(sent);
+            if (!received.equals(sent)) {
+                throw new IllegalArgumentException("it arrives as " + received);
+            }
+            return switch (received) {
+                case Freight.OfMessage own
+                when parcel instanceof Parcel.OfMessage -> new Parcel.OfMessage(own.message());
+                case Freight.OfSnapshot own
+                when parcel instanceof Parcel.OfSnapshot -> new Parcel.OfSnapshot(own.part());
+                default -> new Parcel.OfFreight(received);
+            };
+        } catch (IllegalArgumentException wrong) {
+            simulation.schedule(0, () -> {
+                throw new AssertionError(
+                        "the message '" + parcel + "' does not survive the codec: " + wrong.getMessage(), wrong);
+            });
+            return parcel;
+        }
     }
 
     /** Sends a message as if by its sender. */

@@ -92,7 +92,7 @@ final class SimulatedTransport implements SharedTransport {
             return;
         }
         if (knows(parcel.to())) {
-            network.send(parcel);
+            network.send(network.throughCodec(parcel));
         } else {
             network.refuse(parcel);
         }

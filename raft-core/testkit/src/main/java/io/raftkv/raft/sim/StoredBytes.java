@@ -167,6 +167,19 @@ final class StoredBytes {
         return copy;
     }
 
+    /** An independent file in the same state. */
+    StoredBytes copy() {
+        var copy = new StoredBytes();
+        copy.bytes = bytes.clone();
+        copy.size = size;
+        copy.durableBytes = durableBytes.clone();
+        copy.durableSize = durableSize;
+        copy.dirtySectors.or(dirtySectors);
+        copy.dirtyFrom = dirtyFrom;
+        copy.lastForcedFrom = lastForcedFrom;
+        return copy;
+    }
+
     private static boolean destroysASector(RandomGenerator random) {
         return random.nextInt(DESTROYS_ONE_TIME_IN) == DESTROYS_ONE_TIME_IN - 1;
     }
