@@ -102,4 +102,15 @@ public final class Examination {
                     checker.name() + " does not fit the operations of the clients: " + wrong.getMessage(), wrong);
         }
     }
+
+    /** Why the operations at the end of a history did not succeed, after a colon; empty if they only timed out. */
+    public static String lastError(History history) {
+        return history.events().reversed().stream()
+                .takeWhile(event -> event.type() != EventType.OK)
+                .map(Event::error)
+                .filter(error -> error != null && !error.equals(Recorder.TIMEOUT))
+                .findFirst()
+                .map(error -> ": " + error)
+                .orElse("");
+    }
 }

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class Recorder {
 
+    /** The error of an operation whose client has stopped waiting. */
+    static final String TIMEOUT = "timed out";
+
     private final LongSupplier clock;
     private final List<Event> events = new ArrayList<>();
 
@@ -56,7 +59,7 @@ public final class Recorder {
 
     /** Records that a client has stopped waiting for the answer. */
     public void timedOut(int process, Invocation operation) {
-        add(process, EventType.INFO, operation, operation.value(), "timed out");
+        add(process, EventType.INFO, operation, operation.value(), TIMEOUT);
     }
 
     /** Records the start or the end of a fault. */

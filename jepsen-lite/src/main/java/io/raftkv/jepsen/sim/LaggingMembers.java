@@ -31,6 +31,10 @@ final class LaggingMembers {
     }
 
     private static String awaited(RaftStatus member, RaftStatus leader) {
+        if (member.appliedIndex() < member.firstLogIndex() - 1) {
+            return "it has received the snapshot up to entry " + (member.firstLogIndex() - 1)
+                    + ", and waits for its store to install it";
+        }
         if (member.appliedIndex() < member.commitIndex()) {
             return "it knows that entry " + member.commitIndex() + " is committed, and waits for its own disk or store";
         }
@@ -47,7 +51,8 @@ final class LaggingMembers {
 
     private static String awaited(RaftStatus member, PeerProgress peer, RaftStatus leader) {
         if (peer.state() == PeerProgress.State.SNAPSHOT) {
-            return "it waits for a snapshot from S" + leader.self() + ", whose log begins at " + leader.firstLogIndex();
+            return "it waits for a snapshot up to entry " + (peer.nextIndex() - 1) + " from S" + leader.self()
+                    + ", whose log begins at " + leader.firstLogIndex();
         }
         boolean hasAll = peer.matchIndex() >= leader.commitIndex() && member.lastLogIndex() >= peer.matchIndex();
         return (hasAll ? "it waits for the commit index" : "it waits for entries") + " from S" + leader.self()

@@ -362,7 +362,7 @@ public final class SimulatedRun<A extends Invocation> {
             if (!recovery.await(reader.untilItSucceeds(read))) {
                 return new Verdict.Invalid(
                         "a final " + read.function() + " did not succeed within " + Recovery.LIMIT.toSeconds()
-                                + " s, with every server running",
+                                + " s, with every server running" + Examination.lastError(history()),
                         Set.of("no final read"),
                         List.of());
             }

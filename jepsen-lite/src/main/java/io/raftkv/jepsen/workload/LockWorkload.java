@@ -3,6 +3,7 @@ package io.raftkv.jepsen.workload;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
+import io.raftkv.client.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.v3lockpb.LockGrpc;
@@ -58,7 +59,7 @@ final class LockWorkload implements Workload {
     public Attempt next(RandomGenerator random, int client) {
         Held lock = held.get(client);
         if (lock == null || stale.contains(lock.token)) {
-            return random.nextBoolean() ? handovers.next(random) : acquire(++lastLease);
+            return random.nextBoolean() ? handovers.next(random) : acquire(++lastLease, /* isFinal= */ false);
         }
         boolean isForgetful = lock.token % HOLDERS_PER_FORGETFUL_ONE == 0;
         return !isForgetful && random.nextInt(WRITES_PER_RELEASE) == 0 ? release(lock) : write(lock);
@@ -74,7 +75,7 @@ final class LockWorkload implements Workload {
     }
 
     /** Waits for the lock, with a new lease that is never renewed. */
-    private Attempt acquire(long lease) {
+    private Attempt acquire(long lease, boolean isFinal) {
         var grant = Etcd.grant(lease, TTL);
         var lock = LockRequest.newBuilder().setName(LOCK).setLease(lease).build();
         return new Attempt(
@@ -82,8 +83,39 @@ final class LockWorkload implements Workload {
                 null,
                 null,
                 store -> store.grantLease(grant)
-                        .thenCompose(granted -> store.lock(lock))
+                        .thenCompose(granted -> store.lock(lock)
+                                .exceptionallyCompose(failure ->
+                                        isFinal ? withHolder(store, failure) : CompletableFuture.failedFuture(failure)))
                         .thenCompose(locked -> token(store, locked.getKey())));
+    }
+
+    /** Fails like the wait for the lock, and adds who holds it. The outcome of the wait stays unknown. */
+    private CompletableFuture<LockResponse> withHolder(Store store, Throwable failure) {
+        var first = Etcd.prefix(LOCK.toStringUtf8() + "/").toBuilder()
+                .setSortTarget(RangeRequest.SortTarget.CREATE)
+                .setSortOrder(RangeRequest.SortOrder.ASCEND)
+                .setLimit(1);
+        return store.range(first.build()).thenCompose(line -> {
+            if (line.getKvsCount() == 0) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            var holder = line.getKvs(0);
+            return store.timeToLive(LeaseTimeToLiveRequest.newBuilder()
+                            .setID(holder.getLease())
+                            .build())
+                    .thenApply(lease -> {
+                        throw new UnknownOutcomeException(
+                                "the lock is held by the key %s since revision %d; its lease %d has a TTL of %d s and was never renewed, %s"
+                                        .formatted(
+                                                Etcd.key(holder),
+                                                holder.getCreateRevision(),
+                                                holder.getLease(),
+                                                TTL,
+                                                lease.getTTL() < 0
+                                                        ? "and has ended without deleting the key"
+                                                        : "but has not ended"));
+                    });
+        });
     }
 
     private CompletableFuture<Answer> token(Store store, ByteString key) {
@@ -137,7 +169,10 @@ final class LockWorkload implements Workload {
     public List<Attempt> finalReads() {
         // Each try needs a lease of its own, because that of a failed try may still exist.
         var last = new Attempt(
-                "acquire", null, null, store -> acquire(++lastLease).action().apply(store));
+                "acquire",
+                null,
+                null,
+                store -> acquire(++lastLease, /* isFinal= */ true).action().apply(store));
         return Stream.concat(Stream.of(last), handovers.finalReads().stream()).toList();
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ final class Reconstruction {
 
     /** How many requests are tried in all, which takes a few seconds. */
     private static final long MOST_ATTEMPTS = 500_000;
+
+    /** How many revisions away a write is sought that was applied twice. This affects only the words of a violation. */
+    private static final int NEAR = 500;
 
     private final int operations;
     private final Revisions revisions;
@@ -276,8 +280,64 @@ final class Reconstruction {
                     change);
         }
 
+        /**
+         * Finds the write whose second execution explains a revision that no answer claims. It has either made an earlier
+         * revision, or is answered at a later one. Null if there is none.
+         */
+        private @Nullable Contradiction executedAgain(PossibleStore before) {
+            if (revisions.executedAt(revision).stream().anyMatch(EtcdCall::hasWritten)) {
+                return null;
+            }
+            var suspects = new LinkedHashMap<EtcdCall, Long>();
+            for (long later = revision + 1; later <= revision + NEAR; later++) {
+                for (EtcdCall call : revisions.executedAt(later)) {
+                    suspects.put(call, later);
+                }
+            }
+            for (PossibleStore past = before;
+                    past != null && past.store().revision() > revision - NEAR;
+                    past = past.before()) {
+                if (past.maker() != null) {
+                    suspects.put(past.maker(), past.store().revision());
+                }
+            }
+            // Without an answer that shows the keys of this revision, every write would fit.
+            boolean isShown = Stream.concat(
+                            revisions.readsOf(revision).stream(), revisions.executedAt(revision).stream())
+                    .anyMatch(call -> call.answer().containsKey("kvs"));
+            var fitting = suspects.keySet().stream()
+                    .filter(write -> isShown && explains(write, before))
+                    .toList();
+            if (fitting.size() != 1) {
+                return null;
+            }
+            EtcdCall write = fitting.getFirst();
+            return new Contradiction(
+                    "applied twice",
+                    write + " was applied twice, at revision " + suspects.get(write) + " and at revision " + revision
+                            + ": nothing else explains what the store held there",
+                    write,
+                    null,
+                    revisions.firstToShow(revision));
+        }
+
+        private boolean explains(EtcdCall write, PossibleStore before) {
+            EtcdCall shown = revisions.firstToShow(revision);
+            if (!write.mayWrite() || shown == null || write.begin() > shown.end()) {
+                return false;
+            }
+            EtcdStore again = write.executeOn(before.store()).store();
+            return again.revision() == revision
+                    && contradictions(new PossibleStore(again, before.used(), before.fitted(), write, before))
+                            .isEmpty();
+        }
+
         /** Why no request can have made the revision. */
         Contradiction contradiction(PossibleStore before) {
+            Contradiction repeated = executedAgain(before);
+            if (repeated != null) {
+                return repeated;
+            }
             if (!fewest.isEmpty()) {
                 return fewest.getFirst().get();
             }
@@ -288,7 +348,7 @@ final class Reconstruction {
             return new Contradiction(
                     "revision",
                     shown + " shows revision " + shown.revision() + ", but no request can have made revision "
-                            + revision,
+                            + revision + ", so a write was applied twice, or one that was refused was applied",
                     shown,
                     null,
                     null);

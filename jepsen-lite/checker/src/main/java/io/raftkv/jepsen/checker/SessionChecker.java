@@ -91,7 +91,9 @@ public final class SessionChecker implements Checker {
             if (found > begun || found < acknowledged) {
                 return new Verdict.Invalid(
                         "counter " + entry.getKey() + " is " + found + " after " + begun + " increments, of which "
-                                + acknowledged + " were acknowledged: " + Explanations.of(read.operation()),
+                                + acknowledged + " were acknowledged, so "
+                                + (found > begun ? "a write was applied twice: " : "a write was lost: ")
+                                + Explanations.of(read.operation()),
                         Set.of(found > begun ? TWICE : LOST),
                         Explanations.events(List.of(read.operation())));
             }

@@ -73,6 +73,25 @@ class StoreCheckerTest {
     }
 
     @Test
+    void writeThatWasAppliedTwiceIsNamed() throws UnsuitableEventException {
+        put("a", "x", 2);
+        put("b", "y", 3);
+        recorder.done(1, "Range", Map.of("key", "a"), range(4, pair("a", "x", 2, 4, 2)));
+
+        assertThat(invalid().explanation())
+                .startsWith("Put of process 0 was applied twice, at revision 2 and at revision 4");
+    }
+
+    @Test
+    void writeThatWasAppliedBeforeTheRevisionOfItsAnswerIsNamedToo() throws UnsuitableEventException {
+        recorder.done(0, "Put", Map.of("key", "a", "value", "x"), Map.of("revision", 3L));
+        recorder.done(1, "Range", Map.of("key", "a", "revision", 2L), range(3, pair("a", "x", 2, 2, 1)));
+
+        assertThat(invalid().explanation())
+                .startsWith("Put of process 0 was applied twice, at revision 3 and at revision 2");
+    }
+
+    @Test
     void revisionNeedsAWrite() throws UnsuitableEventException {
         put("a", "x", 2);
         recorder.done(1, "DeleteRange", Map.of("key", "b"), Map.of("revision", 3L));
