@@ -63,7 +63,7 @@ final class NodeNetwork {
 
     private final Map<Link, Long> lastArrivals = new HashMap<>();
     private final long burstNanos;
-    private boolean hasAskedService;
+    private long serviceRequests;
     private long second;
     private int underWay;
     private long charactersUnderWay;
@@ -80,14 +80,14 @@ final class NodeNetwork {
         this.services = new MaelstromServices(new SplittableRandom(seed).split());
     }
 
-    /** The number of messages that nodes have sent to each other. */
-    long betweenNodes() {
-        return betweenNodes;
+    /** The number of messages that no client has sent or received. A request to a service and its reply are two. */
+    long betweenServers() {
+        return betweenNodes + 2 * serviceRequests;
     }
 
     /** Whether any node has sent a message to another, or to a service. */
     boolean hasSharedAnything() {
-        return betweenNodes > 0 || hasAskedService;
+        return betweenServers() > 0;
     }
 
     /** Sends a client's request. */
@@ -111,7 +111,7 @@ final class NodeNetwork {
         if (to != null) {
             sendBetweenNodes(from, to, message);
         } else if (MaelstromServices.NAMES.contains(message.dest())) {
-            hasAskedService = true;
+            serviceRequests++;
             askService(from, message);
         } else if (message.dest().matches("c\\d{1,9}")) {
             carry(from, message, HOP_NANOS, () -> {

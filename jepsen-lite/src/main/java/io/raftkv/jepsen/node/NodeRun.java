@@ -10,7 +10,6 @@ import io.raftkv.jepsen.report.MessageRow;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.NodeProgram;
-import io.raftkv.jepsen.run.Operations;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.SavedRun;
@@ -261,15 +260,14 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     @Override
     public void judge(Verdict tested, List<Finding> findings) {
         History history = history();
-        long operations =
-                Math.max(1, Operations.begunIn(history, plan.spec().clients()).size());
+        long operations = Math.max(1, history.operations().size());
         findings.addFirst(new Finding(
                 "protocol",
                 new Verdict.Valid(String.format(
                         Locale.ROOT,
                         "the nodes sent each other %d messages, %.1f for each operation",
-                        network.betweenNodes(),
-                        (double) network.betweenNodes() / operations))));
+                        network.betweenServers(),
+                        (double) network.betweenServers() / operations))));
         findings.addFirst(new Finding("test", Examination.both(tested, everyKindServed(history))));
         if (program.availability() > 0) {
             findings.add(new Finding("availability", unlessTesterWasSlow(availability(history))));
@@ -421,9 +419,10 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         long planned = Math.max(events.now(), plan.spec().time().toNanos());
         if (spent - world.patience().toNanos() > MAX_SLOWDOWN * planned
                 || (timing == Timing.VIRTUAL && spent > planned && isSearchOver.getAsBoolean())) {
-            throw new TooSlow("the run was given up after " + spent / SECOND + " s, in which it reached second "
-                    + events.now() / SECOND + " with " + network.betweenNodes()
-                    + " messages between nodes; look for messages that go round in a circle, or lower --rate");
+            throw new TooSlow(
+                    "the run was given up after " + spent / SECOND + " s, in which it reached second "
+                            + events.now() / SECOND + " with " + network.betweenServers()
+                            + " messages between nodes and services; look for messages that go round in a circle, or lower --rate");
         }
         network.send(node, message, clients::receive);
     }
