@@ -29,7 +29,7 @@ public record ProcessDraw(List<String> workloads, List<String> faults) {
     private static final Set<String> LIKE_STORE = Set.of("register", "kv", "append", "bank", "set", "stale-read");
 
     /** The faults that reach code which the simulation lacks: RocksDB, its snapshots, and the connections of peers. */
-    private static final List<String> OF_REAL_PARTS =
+    static final List<String> OF_REAL_PARTS =
             List.of("kill", "kill-all", "pause", "partition-one", "primaries", "compact", "defragment");
 
     /** It mounts file systems, so the user must ask for it. */

@@ -102,7 +102,8 @@ record ProcessRecovery(RealServers servers) {
                 == 1;
     }
 
-    private static boolean await(BooleanSupplier condition) {
+    /** Whether a condition holds within {@link #LIMIT}. */
+    static boolean await(BooleanSupplier condition) {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {

@@ -20,10 +20,12 @@ import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.GrpcStore;
+import io.raftkv.jepsen.workload.JsonStore;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.Workload;
 import io.raftkv.jepsen.workload.Workloads;
 import io.raftkv.raft.sim.Fault;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +66,7 @@ final class ProcessRun implements World {
     private final MomentPoller moments;
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("nemesis").daemon().factory());
+    private final HttpClient http = HttpClient.newHttpClient();
     private final Workload workload;
     private final Recorder recorder;
     private final List<ClientThread> clients = new ArrayList<>();
@@ -80,6 +83,7 @@ final class ProcessRun implements World {
         this.keepsLogs = keepsLogs;
         this.progress = progress;
         this.temp = temp;
+        temp.atEnd(http::shutdownNow);
         this.workload = Workloads.create(spec.workload());
         boolean mayGrow = schedule.steps().stream().anyMatch(step -> step.fault() instanceof Fault.Members);
         this.places = options.program() instanceof Program.Running(var endpoints)
@@ -164,18 +168,12 @@ final class ProcessRun implements World {
 
     private ClockControl clocksOf(ProcessOptions options) {
         return switch (options.clocks()) {
-            case SERVER -> {
-                var http = HttpClient.newHttpClient();
-                temp.atEnd(http::shutdownNow);
-                yield new ServerClocks(options.program(), network, http);
-            }
+            case SERVER -> new ServerClocks(options.program(), network, http);
             case FAKETIME -> new FaketimeClocks();
         };
     }
 
     private MomentPoller momentsOf(List<ServerLocation> places) {
-        var http = HttpClient.newHttpClient();
-        temp.atEnd(http::shutdownNow);
         return new MomentPoller(
                 places.stream()
                         .map(place -> new StatusProbe(network.testerAddress(place), http))
@@ -270,11 +268,26 @@ final class ProcessRun implements World {
         Verdict verdict = recovery.awaitAgreement();
         findings.add(new Finding("recovery", verdict instanceof Verdict.Valid ? afterFinalReads(verdict) : verdict));
         findings.add(new Finding("same state", recovery.sameState()));
+        if (hasDrills() && findings.stream().allMatch(finding -> finding.verdict() instanceof Verdict.Valid)) {
+            progress.accept("drills: a keyspace, snapshots, the client library, users and a restore");
+            Finding drills = new OperatorDrill(servers, temp).run();
+            findings.removeIf(finding -> finding.check().equals(drills.check()));
+            findings.add(drills);
+        }
         findings.add(new Finding("processes", unexpectedExits()));
         if (servers.program() instanceof Program.RaftKv) {
             findings.add(new Finding(Finding.SERVERS, ServerLogs.withoutExceptions(places)));
         }
         findings.add(new Finding("injection", injection()));
+    }
+
+    /** The drills take some seconds and do not depend on the workload, so only one has them, after faults that leave no trace. */
+    private boolean hasDrills() {
+        return servers.program() instanceof Program.RaftKv
+                && network instanceof ProxyNetwork
+                && spec.workload().equals("store")
+                && spec.nodes() == 3
+                && schedule.steps().stream().allMatch(step -> ProcessDraw.OF_REAL_PARTS.contains(step.nemesis()));
     }
 
     @Override
@@ -318,7 +331,8 @@ final class ProcessRun implements World {
                 ProcessRecovery.pause(BETWEEN_FINAL_READS);
                 if (System.nanoTime() > end) {
                     return new Verdict.Invalid("a final " + read.function() + " did not succeed within "
-                            + ProcessRecovery.LIMIT.toSeconds() + " s, with every server running");
+                            + ProcessRecovery.LIMIT.toSeconds() + " s, with every server running"
+                            + Examination.lastError(history()));
                 }
             }
         }
@@ -351,12 +365,7 @@ final class ProcessRun implements World {
     }
 
     private ClientThread client(int number, List<ServerLocation> asked) {
-        List<Store> stores = asked.stream()
-                .<Store>map(place -> GrpcStore.over(
-                        channel(number, place),
-                        Duration.ofNanos(ClientThread.TIMEOUT_NANOS),
-                        servers.program() instanceof Program.RaftKv))
-                .toList();
+        List<Store> stores = asked.stream().map(place -> store(number, place)).toList();
         return new ClientThread(
                 number,
                 new ClientProcess(recorder, number, Operations.processesPerRound(spec.clients())),
@@ -364,6 +373,15 @@ final class ProcessRun implements World {
                 new SplittableRandom(spec.seed() * 1_000_003 + number),
                 stores,
                 server -> servers.incarnation(asked.get(server).id()));
+    }
+
+    private Store store(int client, ServerLocation place) {
+        var timeout = Duration.ofNanos(ClientThread.TIMEOUT_NANOS);
+        boolean isRaftKv = servers.program() instanceof Program.RaftKv;
+        var grpc = GrpcStore.over(channel(client, place), timeout, isRaftKv);
+        var address = network.clientAddress(client, place);
+        var url = URI.create("http://" + address.getHostString() + ":" + address.getPort());
+        return isRaftKv ? grpc.withFrontEnd(new JsonStore(http, url, timeout)) : grpc;
     }
 
     private ManagedChannel channel(int client, ServerLocation place) {

@@ -259,9 +259,7 @@ final class RealServers implements Cluster, AutoCloseable {
     private void start(ServerLocation place, List<String> membership) {
         var command = new ArrayList<>(network.commandPrefix(place));
         var jvmFlags = new ArrayList<>(network.jvmFlags(place));
-        // All servers of the run share one unpacked copy of RocksDB's library, which takes a quarter off the time of a
-        // start.
-        jvmFlags.add("-Draftkv.native-dir=" + place.directory().resolveSibling("native"));
+        jvmFlags.add(nativeDirectoryOf(place));
         command.addAll(options.program().command(jvmFlags));
         command.add("--name=" + place.name());
         command.add("--data-dir=" + place.data());
@@ -278,6 +276,11 @@ final class RealServers implements Cluster, AutoCloseable {
         incarnations.merge(place.id(), 1, Integer::sum);
         running.put(place.id(), TestedProcess.start(command, clocks.environment(place), place.log()));
         clocks.started(place);
+    }
+
+    /** The flag with which all servers of a run share one unpacked copy of RocksDB's library. That saves a quarter of a start. */
+    static String nativeDirectoryOf(ServerLocation place) {
+        return "-Draftkv.native-dir=" + place.directory().resolveSibling("native");
     }
 
     /** Kills a server and returns whether it was running. */
@@ -346,7 +349,7 @@ final class RealServers implements Cluster, AutoCloseable {
         return !damaged.isEmpty();
     }
 
-    private static String lastLine(ServerLocation place) {
+    static String lastLine(ServerLocation place) {
         try {
             var lines = Files.readAllLines(place.log());
             return lines.isEmpty() ? "nothing" : lines.getLast();

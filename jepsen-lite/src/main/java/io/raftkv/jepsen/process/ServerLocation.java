@@ -41,6 +41,11 @@ record ServerLocation(long id, String host, int clientPort, int peerPort, Path d
                 .toList();
     }
 
+    /** The same ports with another directory, and with an id that no member has. */
+    ServerLocation in(Path other) {
+        return new ServerLocation(0, host, clientPort, peerPort, other);
+    }
+
     String name() {
         return "n" + id;
     }

@@ -22,6 +22,7 @@ import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.GrpcStore;
 import io.raftkv.jepsen.workload.KeyVersions;
+import io.raftkv.jepsen.workload.LibraryStore;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
 import io.raftkv.jepsen.workload.StoreDifference;
@@ -112,6 +113,7 @@ public final class SimulatedServers implements Servers<Attempt> {
         this.build = build;
 
         this.cluster = new SimulatedCluster<>(simulation, nodes, trace, this::stateMachineOf, this::configure);
+        cluster.network().useCodec();
         this.load = new BackgroundLoad(simulation, this);
         this.faults = new ServiceFaults(simulation, this, load);
     }
@@ -281,7 +283,11 @@ public final class SimulatedServers implements Servers<Attempt> {
                 () -> machine.process().isAlive() ? machine.clientPort() : null,
                 () -> SimulatedChannel.LASTING);
         var rpc = new Rpc(channel, this::after, SimulatedChannel.NO_DEADLINE, true);
-        return new GrpcStore(change.apply(rpc), LOCK_PATIENCE, () -> Optional.of(newClient(server)));
+        return new GrpcStore(
+                change.apply(rpc),
+                LOCK_PATIENCE,
+                () -> Optional.of(newClient(server)),
+                grpc -> new LibraryStore(grpc, () -> newClient(server)));
     }
 
     /** The real client library, with an endpoint for each machine. It begins with that of {@code server}. */

@@ -51,15 +51,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A server as a client sees it, over a real or a simulated channel. Each request is sent once.
  *
  * @param lockPatience how long a client waits for a lock
  * @param clients see {@link Store#newClient}
+ * @param frontEnds makes the {@link Store#otherFrontEnd} of this store
  */
 @Internal
-public record GrpcStore(Rpc api, Duration lockPatience, Supplier<Optional<KvClient>> clients) implements Store {
+public record GrpcStore(
+        Rpc api, Duration lockPatience, Supplier<Optional<KvClient>> clients, UnaryOperator<Store> frontEnds)
+        implements Store {
     private static final String SESSION = "raftkv-session";
 
     /** Long enough for other clients to write. */
@@ -97,7 +101,17 @@ public record GrpcStore(Rpc api, Duration lockPatience, Supplier<Optional<KvClie
                 return next.newCall(method, options);
             }
         };
-        return new GrpcStore(rpc.through(reconnecting), timeout, Optional::empty);
+        return new GrpcStore(rpc.through(reconnecting), timeout, Optional::empty, UnaryOperator.identity());
+    }
+
+    /** The same server with an {@link #otherFrontEnd}. */
+    public GrpcStore withFrontEnd(Store other) {
+        return new GrpcStore(api, lockPatience, clients, grpc -> other);
+    }
+
+    @Override
+    public Store otherFrontEnd() {
+        return frontEnds.apply(this);
     }
 
     @Override

@@ -36,17 +36,29 @@ final class KvQuestions {
 
     private static final char HIGHEST = 0xff;
 
+    /** Neither of the two is valid in UTF-8, so both become the same character if bytes are taken for text. */
+    private static final char ALMOST_HIGHEST = 0xfe;
+
     /**
      * Some begin with others, so that intervals, prefixes and single keys differ. Most are not UTF-8, and have the bytes
      * that a store may use as a terminator, as an escape or with a sign.
      */
-    private static final List<String> KEYS =
-            List.of("a", "a\0", "a\0" + HIGHEST, "a/1", "a" + HIGHEST, "b", "b\0\1", "" + HIGHEST + HIGHEST);
+    private static final List<String> KEYS = List.of(
+            "a",
+            "a\0",
+            "a\0" + HIGHEST,
+            "a/1",
+            "a" + ALMOST_HIGHEST,
+            "a" + HIGHEST,
+            "b",
+            "b\0\1",
+            "" + HIGHEST + HIGHEST);
 
     /** More than a length of one byte can express. */
     private static final String PADDING = "_".repeat(260);
 
-    private static final List<String> ODD_VALUES = List.of("", "", "\0", "v\0", "v" + HIGHEST, "\u0080");
+    private static final List<String> ODD_VALUES =
+            List.of("", "", "\0", "v\0", "v" + ALMOST_HIGHEST, "v" + HIGHEST, "\u0080");
     private static final List<SortTarget> SORT_TARGETS =
             List.of(SortTarget.KEY, SortTarget.VERSION, SortTarget.CREATE, SortTarget.MOD, SortTarget.VALUE);
     private static final List<SortOrder> SORT_ORDERS = List.of(SortOrder.ASCEND, SortOrder.DESCEND);
@@ -168,7 +180,18 @@ final class KvQuestions {
         if (choice < 4) {
             return anyOf(random, ODD_VALUES);
         }
-        return "v" + ++lastValue + (choice == 4 ? PADDING : "");
+        return "v" + ++lastValue + (choice == 4 ? PADDING : choice < 20 ? HIGHEST : "");
+    }
+
+    /** The known value, an odd one, or one that equals the known one only if it is decoded, trimmed or put in upper case. */
+    private static String comparedWith(String known, RandomGenerator random) {
+        return switch (random.nextInt(12)) {
+            case 0, 1 -> anyOf(random, ODD_VALUES);
+            case 2, 3, 4 -> known.replace(HIGHEST, ALMOST_HIGHEST);
+            case 5 -> known + anyOf(random, List.of(" ", "\0"));
+            case 6 -> known.replace('v', 'V');
+            default -> known;
+        };
     }
 
     /** Mostly deletes one key, so that some are left. */
@@ -303,9 +326,7 @@ final class KvQuestions {
             case 0 -> compare.setTarget(CompareTarget.VERSION).setVersion(known.number("version"));
             case 1 -> compare.setTarget(CompareTarget.CREATE).setCreateRevision(known.number("createRevision"));
             case 2 -> compare.setTarget(CompareTarget.LEASE).setLease(known.number("lease"));
-            case 3 ->
-                compare.setTarget(CompareTarget.VALUE)
-                        .setValue(bytes(random.nextInt(4) == 0 ? anyOf(random, ODD_VALUES) : known.text("value")));
+            case 3 -> compare.setTarget(CompareTarget.VALUE).setValue(bytes(comparedWith(known.text("value"), random)));
             default -> compare.setTarget(CompareTarget.MOD).setModRevision(known.number("modRevision"));
         }
         return compare.build();

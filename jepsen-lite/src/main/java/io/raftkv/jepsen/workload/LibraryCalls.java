@@ -14,20 +14,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Operations through the real client library, with the answers and failures of a {@link Store}. */
 final class LibraryCalls {
     private LibraryCalls() {}
 
     static CompletableFuture<?> put(KvClient client, String key, String value) {
-        return client.putAsync(Put.of(key, value))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        switch (RaftNode.causeOf(failure)) {
-                            case OutcomeUnknownException unknown ->
-                                new UnknownOutcomeException(String.valueOf(unknown.getMessage()));
-                            case KvException refused -> new NotDoneException(String.valueOf(refused.getMessage()));
-                            case Throwable other -> other;
-                        }));
+        return told(client.putAsync(Put.of(key, value)));
+    }
+
+    /** The answer of the library, with the failures of a {@link Store}. */
+    static <T> CompletableFuture<T> told(CompletableFuture<T> answer) {
+        return answer.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                switch (RaftNode.causeOf(failure)) {
+                    case OutcomeUnknownException unknown ->
+                        new UnknownOutcomeException(String.valueOf(unknown.getMessage()));
+                    case KvException refused -> new NotDoneException(String.valueOf(refused.getMessage()));
+                    case Throwable other -> other;
+                }));
     }
 
     /** Watches for a time, across any number of servers, and closes the client. Completes with the answer for a {@link io.raftkv.jepsen.checker.WatchChecker}. */
@@ -38,7 +43,8 @@ final class LibraryCalls {
         return client.watchAsync(watch)
                 .thenCompose(watcher -> {
                     var unused = over.thenRun(watcher::close);
-                    return read(watcher, timer, pause, told);
+                    // A pause must not outlast the watch, or the wait would count against the server.
+                    return read(watcher, () -> CompletableFuture.anyOf(timer.after(pause), over), told);
                 })
                 .handle((never, end) -> {
                     client.close();
@@ -55,7 +61,8 @@ final class LibraryCalls {
     }
 
     /** Only fails. Asks for the progress each time, because that also moves the revision at which the watch continues. */
-    private static CompletableFuture<Void> read(Watcher watcher, Rpc timer, Duration pause, List<List<Object>> told) {
+    private static CompletableFuture<Void> read(
+            Watcher watcher, Supplier<CompletableFuture<?>> pause, List<List<Object>> told) {
         var unused = watcher.progressAsync();
         return watcher.nextAsync()
                 .thenCompose(changes -> {
@@ -72,8 +79,8 @@ final class LibraryCalls {
                                                         event.pair().value().toStringUtf8()))
                                         : List.of("delete", revision, key));
                     }
-                    return timer.after(pause);
+                    return pause.get();
                 })
-                .thenCompose(paused -> read(watcher, timer, pause, told));
+                .thenCompose(paused -> read(watcher, pause, told));
     }
 }

@@ -140,6 +140,14 @@ public interface Store {
         return Optional.empty();
     }
 
+    /**
+     * Another way to the keys of this server, which offers only ranges, puts, deletions and transactions: the client library
+     * in the simulation, and JSON with this project's real servers. Without one, this store.
+     */
+    default Store otherFrontEnd() {
+        return this;
+    }
+
     private static <T> CompletableFuture<T> unsupported(String what) {
         return CompletableFuture.failedFuture(new NotDoneException("this store does not support " + what));
     }

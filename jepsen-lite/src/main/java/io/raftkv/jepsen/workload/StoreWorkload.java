@@ -40,6 +40,9 @@ final class StoreWorkload implements Workload {
     /** The questions after a compaction, during which the compacted keys are written again. */
     private static final int FOLLOW_UPS = 8;
 
+    /** One of so many requests about keys takes the {@link Store#otherFrontEnd}. */
+    private static final int REQUESTS_PER_OTHER_FRONT_END = 8;
+
     /** The latest revision in an answer. */
     private long latest = 1;
 
@@ -90,14 +93,17 @@ final class StoreWorkload implements Workload {
 
     private Attempt any(RandomGenerator random) {
         int choice = random.nextInt(100);
-        if (choice < 36) {
+        if (choice < 84 && random.nextInt(REQUESTS_PER_OTHER_FRONT_END) == 0) {
+            Attempt direct = ofKeys(choice, random);
+            return new Attempt(
+                    direct.function(),
+                    direct.key(),
+                    direct.value(),
+                    store -> direct.action().apply(store.otherFrontEnd()));
+        } else if (choice < 36) {
             return read(random);
-        } else if (choice < 53) {
-            return StoreAttempts.of("Put", requests.put(random), Store::put);
-        } else if (choice < 59) {
-            return StoreAttempts.of("DeleteRange", KvQuestions.delete(random), Store::deleteRange);
         } else if (choice < 84) {
-            return StoreAttempts.of("Txn", requests.transaction(random), Store::txn);
+            return ofKeys(choice, random);
         } else if (choice < 90) {
             return sessions.next(random);
         } else if (choice < 93) {
@@ -114,6 +120,19 @@ final class StoreWorkload implements Workload {
             case 1, 2, 3 -> hash(random);
             default -> StoreAttempts.of("Txn", requests.malformed(random), Store::txn);
         };
+    }
+
+    /** A request that every front end offers. */
+    private Attempt ofKeys(int choice, RandomGenerator random) {
+        if (choice < 36) {
+            var range = requests.range(random);
+            return range(random.nextInt(4) == 0 ? range.setRevision(oldRevision(random)) : range);
+        } else if (choice < 53) {
+            return StoreAttempts.of("Put", requests.put(random), Store::put);
+        } else if (choice < 59) {
+            return StoreAttempts.of("DeleteRange", KvQuestions.delete(random), Store::deleteRange);
+        }
+        return StoreAttempts.of("Txn", requests.transaction(random), Store::txn);
     }
 
     private Attempt read(RandomGenerator random) {

@@ -299,6 +299,8 @@ final class Mutants {
                 Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList(),
                 "process",
                 ProcessMistakes.ALL,
+                "rare",
+                RareMistakes.ALL,
                 "route",
                 RouteMistakes.ALL,
                 "service",

@@ -39,10 +39,12 @@ class PlantedMistakesTest {
 
     static final List<Mutant> OF_ROUTES = RouteMistakes.ALL;
 
+    static final List<Mutant> RARE = RareMistakes.ALL;
+
     static final List<Mutant> NOT_FOUND = Mutants.NOT_FOUND;
 
     @ParameterizedTest
-    @FieldSource({"FOUND", "OF_KEYSPACES", "OF_ROUTES"})
+    @FieldSource({"FOUND", "OF_KEYSPACES", "OF_ROUTES", "RARE"})
     void plantedMistakeIsFound(Mutant mutant) {
         Found found = find(mutant, mutant.build());
         System.out.printf("%s: %s with seed %d%n", mutant, String.join(", ", found.checks()), found.seed());

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.process;
 import static io.raftkv.jepsen.process.GoodRun.RUN;
 import static io.raftkv.jepsen.process.GoodRun.assertGood;
 import static io.raftkv.jepsen.process.GoodRun.assertNothingIsLeft;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.jepsen.nemesis.Schedule;
@@ -40,6 +41,16 @@ class ProcessWorldIT {
                 500ms suspended-clients start suspended-clients S2 on
                 500ms greedy-clients start greedy-clients S3 on
                 """, ProcessOptions.USUAL);
+    }
+
+    @Test
+    void storeEndsWithTheDrillsOfAnOperatorAndOfTheClientLibrary() {
+        var spec = TestSpec.of("store", "none", 1).time(Duration.ofSeconds(3));
+
+        var result = ProcessWorld.run(spec, Schedule.NONE, ProcessOptions.USUAL, System.out::println);
+
+        assertThat(result.isViolated()).as("%s", result.findings()).isFalse();
+        assertThat(result.findings()).anyMatch(finding -> finding.check().equals("drills"));
     }
 
     @Test

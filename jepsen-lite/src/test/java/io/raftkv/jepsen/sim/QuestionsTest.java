@@ -185,6 +185,8 @@ class QuestionsTest {
                         record(OpenSessionRequest.getDefaultInstance());
                     } else if (method.getName().equals("newClient")) {
                         return Optional.empty(); // the library's requests would not be seen
+                    } else if (method.getName().equals("otherFrontEnd")) {
+                        return proxy;
                     } else if (arguments[0] instanceof Watching watching) {
                         watching.atStart().forEach(this::record);
                         watching.atHalfTime().forEach(this::record);

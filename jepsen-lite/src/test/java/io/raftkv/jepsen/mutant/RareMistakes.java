@@ -1,0 +1,54 @@
+package io.raftkv.jepsen.mutant;
+
+import static io.raftkv.jepsen.mutant.Mutants.ofServer;
+import static io.raftkv.raft.mistake.Replacement.ofCore;
+
+import io.raftkv.raft.mistake.Replacement;
+import java.util.List;
+
+/** Model-written mistakes that random faults and plain values do not show. Each needs its own part of the tester. */
+final class RareMistakes {
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                            "a checkpoint deletes files of the journal before it notes that they are not needed",
+                            Trial.DRAWN,
+                            1,
+                            ofCore(
+                                    "storage.Journal",
+                                    "continueWith(firstNeeded); //",
+                                    "deleteBefore(firstNeeded); continueWith(firstNeeded); //"))
+                    .foundBy(2),
+            Mutant.of(
+                            "a truncation removes its marker before the deletions of segments are durable",
+                            Trial.DRAWN,
+                            1,
+                            ofCore(
+                                    "storage.TruncationMarker",
+                                    "disk.forceDirectory(Segment.DIRECTORY);\n        disk.delete(PATH);",
+                                    "disk.delete(PATH);"))
+                    .foundBy(2),
+            Mutant.of(
+                    "the encoder drops the round of an accepted AppendEntries",
+                    Trial.of("register", "none").seconds(1),
+                    1,
+                    ofCore(
+                            "transport.MessageEncoder",
+                            ".setRound(m.round())\n                        .setMatchIndex",
+                            ".setMatchIndex")),
+            Mutant.of(
+                    "a compare of values for equality decodes them as UTF-8",
+                    Trial.of("store", "none"),
+                    3,
+                    ofServer(
+                            "mvcc.TxnCompare",
+                            "case VALUE -> ",
+                            "case VALUE -> stored.value().toStringUtf8().equals(compare.getValue().toStringUtf8()) ? 0 : ")),
+            Mutant.of(
+                    "the client library drops the lease of a put",
+                    Trial.of("store", "none"),
+                    3,
+                    new Replacement("kv-client", "io.raftkv.client.RequestMessages", ".setLease(put.lease())", "")));
+
+    private RareMistakes() {}
+}
