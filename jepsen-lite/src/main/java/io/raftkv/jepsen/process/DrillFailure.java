@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A drill of real servers has seen a wrong answer, or has waited in vain. */
@@ -67,6 +68,13 @@ final class DrillFailure extends RuntimeException {
     }
 
     /** Waits for {@link ProcessRecovery#LIMIT} at most. */
+    static void until(String otherwise, BooleanSupplier condition) {
+        if (!ProcessRecovery.await(condition)) {
+            throw late(otherwise + " after " + ProcessRecovery.LIMIT.toSeconds() + " s");
+        }
+    }
+
+    /** The same for an event, with its value. */
     static <T> T await(String what, CompletableFuture<T> event) {
         try {
             return event.get(ProcessRecovery.LIMIT.toNanos(), TimeUnit.NANOSECONDS);

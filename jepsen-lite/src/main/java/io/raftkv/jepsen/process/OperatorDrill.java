@@ -4,6 +4,7 @@ import static io.raftkv.jepsen.process.DrillFailure.await;
 import static io.raftkv.jepsen.process.DrillFailure.require;
 import static io.raftkv.jepsen.process.DrillFailure.requireEqual;
 import static io.raftkv.jepsen.process.DrillFailure.requireRefusal;
+import static io.raftkv.jepsen.process.DrillFailure.until;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Auth;
@@ -41,7 +42,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -91,8 +91,13 @@ final class OperatorDrill {
                     failure.isLate() ? "recovery" : CHECK, new Verdict.Invalid(String.valueOf(failure.getMessage())));
         } catch (RequestRefusedException refused) {
             return new Finding(CHECK, new Verdict.Invalid("a correct request was refused: " + refused.getMessage()));
+        } catch (UnavailableException unanswered) {
+            return new Finding("recovery", new Verdict.Invalid("a drill waited in vain: " + unanswered.getMessage()));
         } catch (KvException disturbed) {
-            return new Finding(CHECK, new Verdict.Unknown("a request had no answer: " + disturbed.getMessage()));
+            return new Finding(
+                    CHECK,
+                    new Verdict.Unknown(
+                            "a write of a drill may have been lost in an election: " + disturbed.getMessage()));
         }
     }
 
@@ -120,6 +125,7 @@ final class OperatorDrill {
         var alone = configOf(List.of(servers.endpoint(absent)));
         for (String when : List.of("after a snapshot", "after a snapshot and a restart")) {
             servers.kill(absent);
+            servers.restart(absent);
             if (recovery.awaitAgreement() instanceof Verdict.Invalid disagreement) {
                 throw DrillFailure.late(when + ", " + disagreement.explanation());
             }
@@ -129,6 +135,9 @@ final class OperatorDrill {
         }
         Verdict state = recovery.sameState();
         require(!(state instanceof Verdict.Invalid), "after a snapshot, " + state.explanation());
+        if (state instanceof Verdict.Unknown) {
+            throw DrillFailure.late("after a snapshot, " + state.explanation());
+        }
     }
 
     /** Each key is created at a revision of its own, and some are written twice or deleted. */
@@ -166,20 +175,18 @@ final class OperatorDrill {
                 "the roles of the members",
                 client.memberList().members().stream().map(Member::role).toList(),
                 Collections.nCopies(servers.ids().size(), Member.Role.VOTER));
-        for (long leader : servers.leaders()) {
-            long other = servers.ids().stream()
-                    .filter(id -> id != leader)
-                    .findFirst()
-                    .orElseThrow();
-            try {
-                client.moveLeader(
-                        servers.endpoint(leader), servers.memberId(other).orElseThrow());
-            } catch (RequestRefusedException notLeader) {
-                return; // there was an election meanwhile
-            }
-            until(
-                    "the leader has not moved to S" + other,
-                    () -> servers.leaders().contains(other));
+        until("the leader cannot be moved", () -> servers.leaders().stream().anyMatch(leader -> moves(client, leader)));
+    }
+
+    /** An election may come between any two steps, so the caller tries again. */
+    private boolean moves(KvClient client, long leader) {
+        long other =
+                servers.ids().stream().filter(id -> id != leader).findFirst().orElseThrow();
+        try {
+            client.moveLeader(servers.endpoint(leader), servers.memberId(other).orElseThrow());
+            return servers.leaders().contains(other);
+        } catch (KvException notLeader) {
+            return false;
         }
     }
 
@@ -309,12 +316,6 @@ final class OperatorDrill {
                     return false;
                 }
             });
-        }
-    }
-
-    private static void until(String otherwise, BooleanSupplier condition) {
-        if (!ProcessRecovery.await(condition)) {
-            throw DrillFailure.late(otherwise + " after " + ProcessRecovery.LIMIT.toSeconds() + " s");
         }
     }
 }

@@ -348,7 +348,7 @@ final class Reconstruction {
             return new Contradiction(
                     "revision",
                     shown + " shows revision " + shown.revision() + ", but no request can have made revision "
-                            + revision + ", so a write was applied twice, or one that was refused was applied",
+                            + revision + ", as when a write is applied twice, or although it was refused",
                     shown,
                     null,
                     null);

@@ -50,6 +50,9 @@ public final class CrashDrill {
     /** Long enough to finish what a crash has interrupted, and too short for an election. */
     private static final Duration TIME_TO_START = Duration.ofMillis(300);
 
+    /** Half of the commands that can be committed. With fewer, the drill has not reached its procedures. */
+    private static final int FEWEST_COMMITTED = 80;
+
     private final boolean isHosted;
     private final Simulation simulation;
     private final SimulatedNetwork network;
@@ -109,6 +112,9 @@ public final class CrashDrill {
         start(WATCHED, disk);
         write(3, 10);
         simulation.runFor(Duration.ofSeconds(3));
+        if (applied.size() < FEWEST_COMMITTED) {
+            return "a cluster with a connected majority has applied only " + applied.size() + " commands";
+        }
         var read = server(WATCHED).node().query(server(WATCHED)::numbers);
         simulation.runUntil(read::isDone, PATIENCE);
         return read.state() == Future.State.SUCCESS && read.resultNow().equals(List.copyOf(applied.values()))
