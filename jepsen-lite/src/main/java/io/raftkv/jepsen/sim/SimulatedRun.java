@@ -152,6 +152,7 @@ public final class SimulatedRun<A extends Invocation> {
         settings = newSettings;
         if (!settings.equals(RunSettings.USUAL)) {
             DeposedLeaders.watch(simulation, cluster());
+            ReadIndexWatch.watch(simulation, cluster());
             servers.interleaveReads();
         }
         if (settings.crowd() > 0) {

@@ -36,8 +36,8 @@ import java.util.function.Function;
  */
 public final class SimulatedWorld {
 
-    /** A drill takes as long as a few runs, and differs little from seed to seed. */
-    private static final int SEEDS_PER_CRASH_DRILL = 50;
+    /** A drill takes as long as ten runs, and differs little from seed to seed. */
+    private static final int SEEDS_PER_CRASH_DRILL = 100;
 
     private SimulatedWorld() {}
 

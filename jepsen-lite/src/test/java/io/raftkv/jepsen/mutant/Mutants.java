@@ -286,27 +286,20 @@ final class Mutants {
 
     /** These mistakes and those of the other lists. */
     static SortedMap<String, List<Mutant>> byGroup() {
-        return new TreeMap<>(Map.of(
-                "api",
-                ApiMistakes.ALL,
-                "blind",
-                BlindMistakes.ALL,
-                "consensus",
-                ConsensusMistakes.ALL,
-                "keyspaces",
-                KeyspaceMistakes.ALL,
-                "known",
-                Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList(),
-                "process",
-                ProcessMistakes.ALL,
-                "rare",
-                RareMistakes.ALL,
-                "route",
-                RouteMistakes.ALL,
-                "service",
-                ServiceMistakes.ALL,
-                "store",
-                StoreMistakes.ALL));
+        return new TreeMap<>(Map.ofEntries(
+                Map.entry("api", ApiMistakes.ALL),
+                Map.entry("blind", BlindMistakes.ALL),
+                Map.entry("consensus", ConsensusMistakes.ALL),
+                Map.entry("keyspaces", KeyspaceMistakes.ALL),
+                Map.entry(
+                        "known",
+                        Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList()),
+                Map.entry("modules", ModuleMistakes.ALL),
+                Map.entry("process", ProcessMistakes.ALL),
+                Map.entry("rare", RareMistakes.ALL),
+                Map.entry("route", RouteMistakes.ALL),
+                Map.entry("service", ServiceMistakes.ALL),
+                Map.entry("store", StoreMistakes.ALL)));
     }
 
     static Replacement ofServer(String type, String oldText, String newText) {

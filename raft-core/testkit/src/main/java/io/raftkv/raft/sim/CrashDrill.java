@@ -8,6 +8,7 @@ import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RequestVote;
 import io.raftkv.raft.core.RequestVoteResponse;
+import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.transport.Freight;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -99,10 +100,20 @@ public final class CrashDrill {
         write(2, 50);
         lead(WATCHED);
         cutOff();
-        write(WATCHED, 100, 15); // never committed, so they are truncated
+        write(WATCHED, 100, 15); // never committed, so they are truncated, with several segments
         lead(3);
         network.heal();
         write(3, 10);
+        for (int round = 0; round < 3; round++) { // a journal still has what is truncated, unless it happens to be full
+            lead(WATCHED);
+            cutOff();
+            write(WATCHED, 100, 2);
+            lead(3);
+            network.heal();
+            write(3, 1);
+            simulation.runFor(Duration.ofSeconds(1));
+        }
+        server(WATCHED).startNeighbour(WATCHED).ifPresent(this::writeDuringCheckpoints);
         cutOff();
         write(3, 3 * ListServer.RETAINED_ENTRIES); // so a snapshot follows
         network.heal();
@@ -120,6 +131,23 @@ public final class CrashDrill {
         return read.state() == Future.State.SUCCESS && read.resultNow().equals(List.copyOf(applied.values()))
                 ? null
                 : "after a truncation, a snapshot and a restart, a server " + whyNot(read);
+    }
+
+    /** Another group keeps filling the journal, so that an entry arrives during one checkpoint, and none during the next. */
+    private void writeDuringCheckpoints(RaftNode<Integer> neighbour) {
+        simulation.runUntil(() -> neighbour.raft().isLeader(), PATIENCE);
+        disk.slowDown(Duration.ofMillis(1));
+        for (int round = 0; round < 6; round++) {
+            for (int i = 0; i < 3; i++) {
+                var unused = neighbour.propose(ByteBuffer.allocate(ListServer.JOURNAL_BYTES));
+                if (i == 0) {
+                    simulation.runFor(Duration.ofMillis(round));
+                    write(3, 0, 1);
+                }
+                simulation.runFor(Duration.ofMillis(50));
+            }
+        }
+        disk.repair();
     }
 
     private static String whyNot(CompletableFuture<?> read) {
@@ -223,6 +251,9 @@ public final class CrashDrill {
         if (failure.isCompletedExceptionally()) {
             throw new AssertionError(
                     "it stops after its restart: " + failure.exceptionNow().getMessage());
+        }
+        if (restarted.isNewReplica() && term > 0) {
+            throw new AssertionError("its host has lost the replica, or gives it up as damaged");
         }
         Raft found = restarted.node().raft();
         if (found.currentTerm() < term

@@ -75,11 +75,15 @@ final class CrashPoints {
             latest.removeFirst();
         }
         if (!steps.add(List.copyOf(latest))) {
+            // The same step can meet other data. What a power loss leaves for certain changes only with an fsync.
+            if (operation.startsWith("fsync")) {
+                var unused = restart(disk.afterPowerLoss(), storyOf(Crash.LOSES_ALL, operation));
+            }
             return;
         }
         Crash followed = Crash.values()[random.nextInt(Crash.values().length)];
         for (Crash crash : Crash.values()) {
-            String story = "if a server " + crash.text + " after '" + operation + "'";
+            String story = storyOf(crash, operation);
             SimulatedDisk left = crash.hit(disk);
             if (crash == followed) {
                 left.afterEachChange(next -> {
@@ -93,6 +97,10 @@ final class CrashPoints {
                 requireDurable(found, left, story + ", restarts and then loses power");
             }
         }
+    }
+
+    private static String storyOf(Crash crash, String operation) {
+        return "if a server " + crash.text + " after '" + operation + "'";
     }
 
     /** A killed process leaves data in the page cache. The next one relies on it, so it must make it durable. */
