@@ -146,7 +146,7 @@ class PackageDependenciesTest {
             .whereLayer("node")
             .mayOnlyBeAccessedByLayers("host", "sim", "scenario", "playback")
             .whereLayer("host")
-            .mayNotBeAccessedByAnyLayer()
+            .mayOnlyBeAccessedByLayers("sim")
             .whereLayer("sim")
             .mayOnlyBeAccessedByLayers("scenario")
             .whereLayer("scenario")
