@@ -120,7 +120,7 @@ class QuestionsTest {
     private static List<String> listed() throws IOException {
         String page = Files.readString(Path.of("docs/coverage.md"));
         return Pattern.compile("(?m)^\\| (`[^|]+) \\| [^|]+ \\|$")
-                .matcher(page.substring(page.lastIndexOf("|---")))
+                .matcher(page.substring(page.indexOf("## What is not asked"), page.indexOf("## Lines of code")))
                 .results()
                 .flatMap(row ->
                         Pattern.compile("`([^`]+)`").matcher(row.group(1)).results())
