@@ -27,7 +27,7 @@ final class RareMistakes {
                                     "storage.TruncationMarker",
                                     "disk.forceDirectory(Segment.DIRECTORY);\n        disk.delete(PATH);",
                                     "disk.delete(PATH);"))
-                    .foundBy(2),
+                    .foundBy(502),
             Mutant.of(
                     "the encoder drops the round of an accepted AppendEntries",
                     Trial.of("register", "none").seconds(1),
