@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The clock, timers, random numbers and connections of a client's requests, sessions and watches. A simulation replaces
- * them. The renewal of leases, the methods that block, and the check of a keyspace's name always use those of the system.
+ * The clock, timers, random numbers and connections of a client's requests, sessions, watches and leases. A simulation
+ * replaces them. The methods that block and the check of a keyspace's name always use those of the system.
  */
 @Internal
 public interface ClientEnvironment {

@@ -19,6 +19,7 @@ public final class Lease implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Leases leases;
+    private final ClientEnvironment environment;
     private final long id;
     private final Duration ttl;
 
@@ -32,13 +33,14 @@ public final class Lease implements AutoCloseable {
 
     private Lease(Leases leases, LeaseGrantResult granted, long requestedNanos) {
         this.leases = leases;
+        this.environment = leases.environment();
         this.id = granted.id();
         this.ttl = granted.ttl();
         this.endNanos = requestedNanos + nanos(ttl);
     }
 
     static CompletableFuture<Lease> start(Leases leases, Duration ttl) {
-        long now = System.nanoTime();
+        long now = leases.environment().clock().nanoTime();
         return leases.grantAsync(ttl).thenApply(granted -> {
             var lease = new Lease(leases, granted, now);
             lease.endUnlessRenewed();
@@ -59,7 +61,7 @@ public final class Lease implements AutoCloseable {
 
     /** Whether the lease was closed, or may have ended because it could not be renewed. */
     public boolean isLost() {
-        if (endNanos - System.nanoTime() <= 0) {
+        if (endNanos - now() <= 0) {
             var refused = refusal;
             lost.complete("its lease could not be renewed in time" + (refused == null ? "" : " (" + refused + ")"));
         }
@@ -88,7 +90,7 @@ public final class Lease implements AutoCloseable {
 
     /** How long the lease lasts without another renewal; zero if it is lost. */
     Duration remaining() {
-        return isLost() ? Duration.ZERO : Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
+        return isLost() ? Duration.ZERO : Duration.ofNanos(Math.max(0, endNanos - now()));
     }
 
     /** Like {@link #close}, with another {@link #lossReason}. */
@@ -109,18 +111,18 @@ public final class Lease implements AutoCloseable {
 
     /** The TTL counts from the request, so a slow response must not delay the next renewal. */
     private Duration restOfInterval(long requestedNanos) {
-        return ttl.dividedBy(3).minusNanos(System.nanoTime() - requestedNanos);
+        return ttl.dividedBy(3).minusNanos(now() - requestedNanos);
     }
 
     private void renewAfter(Duration delay) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(this::renew);
+        environment.schedule(delay.toNanos(), this::renew);
     }
 
     private void renew() {
         if (isLost()) {
             return;
         }
-        long now = System.nanoTime();
+        long now = now();
         var unused = leases.keepAliveWithin(id, remaining()).whenComplete((renewed, failure) -> {
             var refused = failure != null && Login.causeOf(failure) instanceof RequestRefusedException e ? e : null;
             refusal = refused == null ? null : refused.getMessage();
@@ -138,7 +140,10 @@ public final class Lease implements AutoCloseable {
     }
 
     private void endUnlessRenewed() {
-        CompletableFuture.delayedExecutor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
-                .execute(this::isLost);
+        environment.schedule(endNanos - now(), this::isLost);
+    }
+
+    private long now() {
+        return environment.clock().nanoTime();
     }
 }

@@ -22,6 +22,10 @@ public final class Leases {
         this.sender = sender;
     }
 
+    ClientEnvironment environment() {
+        return sender.environment();
+    }
+
     /**
      * Grants a lease. If no response arrives, the request is sent again. If the first request was executed too, its
      * unused lease expires on its own.

@@ -23,6 +23,10 @@ final class RequestSender {
         return requestTimeout;
     }
 
+    ClientEnvironment environment() {
+        return connections.environment();
+    }
+
     <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, RequestKind kind) {
         return send(method, request, kind, requestTimeout);
     }

@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,9 +44,6 @@ final class SimulatedChannel extends ManagedChannel {
 
     /** The common name in the certificate of a call's client; empty for none. */
     static final CallOptions.Key<String> CERTIFICATE = CallOptions.Key.createWithDefault("certificate", "");
-
-    /** Stands for a connection that is not reset without a cause. */
-    static final long LASTING = Long.MAX_VALUE;
 
     private static final long KEEP_ALIVE_NANOS = Duration.ofMillis(500).toNanos();
     private static final Status RESET = Status.UNAVAILABLE.withDescription("the connection was lost");
@@ -69,7 +66,7 @@ final class SimulatedChannel extends ManagedChannel {
     private final Simulation simulation;
     private final Executor client;
     private final Supplier<@Nullable Port> server;
-    private final LongSupplier lifetimes;
+    private final Function<MethodDescriptor<?, ?>, Fate> fates;
     private boolean isShutdown;
 
     /**
@@ -77,13 +74,17 @@ final class SimulatedChannel extends ManagedChannel {
      *
      * @param client runs the client's side of the calls
      * @param server null while the server cannot be reached
-     * @param lifetimes after how many nanoseconds the connection of a new call is reset, or {@link #LASTING}
+     * @param fates asked once for each call
      */
-    SimulatedChannel(Simulation simulation, Executor client, Supplier<@Nullable Port> server, LongSupplier lifetimes) {
+    SimulatedChannel(
+            Simulation simulation,
+            Executor client,
+            Supplier<@Nullable Port> server,
+            Function<MethodDescriptor<?, ?>, Fate> fates) {
         this.simulation = simulation;
         this.client = client;
         this.server = server;
-        this.lifetimes = lifetimes;
+        this.fates = fates;
     }
 
     @Override
@@ -139,7 +140,9 @@ final class SimulatedChannel extends ManagedChannel {
         private @Nullable ServerEnd serverEnd;
         private @Nullable Metadata headers;
         private Metadata trailers = new Metadata();
+        private Fate fate = Fate.GOOD;
         private long wantedResponses;
+        private long deliveredResponses;
         private boolean isHalfClosePending;
         private boolean isReadyPending;
         private boolean isDue;
@@ -156,7 +159,8 @@ final class SimulatedChannel extends ManagedChannel {
         @SuppressWarnings("unchecked") // R and S stand for whatever types the server uses
         public void start(ClientCall.Listener<A> newListener, Metadata sent) {
             listener = newListener;
-            if (port == null) {
+            fate = port == null ? Fate.REFUSED : fates.apply(method);
+            if (port == null || fate.equals(Fate.REFUSED)) {
                 abort(Status.UNAVAILABLE.withDescription("the connection was refused"));
                 return;
             }
@@ -169,12 +173,11 @@ final class SimulatedChannel extends ManagedChannel {
             serverEnd = new ServerEnd(port.process(), (ServerMethodDefinition<R, S>) served, sent);
             wakeServer();
             simulation.schedule(KEEP_ALIVE_NANOS, this::keepAlive);
-            long lifetime = lifetimes.getAsLong();
-            if (lifetime != LASTING) {
-                simulation.schedule(lifetime, () -> abort(RESET));
+            if (fate.isResetInTime()) {
+                simulation.schedule(fate.lifetimeNanos(), () -> abort(RESET));
             }
             long left = options.getDeadline() == null
-                    ? LASTING
+                    ? Long.MAX_VALUE
                     : options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS);
             if (left < NO_DEADLINE.toNanos() / 2) {
                 simulation.schedule(Math.max(0, left), () -> abort(Status.DEADLINE_EXCEEDED));
@@ -242,7 +245,11 @@ final class SimulatedChannel extends ManagedChannel {
         private void wakeClient() {
             if (!isDue) {
                 isDue = true;
-                client.execute(this::deliverResponses);
+                if (fate.delayNanos() == 0) {
+                    client.execute(this::deliverResponses);
+                } else {
+                    simulation.schedule(fate.delayNanos(), () -> client.execute(this::deliverResponses));
+                }
             }
         }
 
@@ -253,9 +260,13 @@ final class SimulatedChannel extends ManagedChannel {
                 headers = null;
                 listener.onHeaders(arrived);
             }
-            while (!isOver && wantedResponses > 0 && !responses.isEmpty()) {
+            while (!isOver && wantedResponses > 0 && !responses.isEmpty() && deliveredResponses < fate.responses()) {
                 wantedResponses--;
+                deliveredResponses++;
                 listener.onMessage(responses.remove());
+            }
+            if (deliveredResponses == fate.responses() && (status != null || !responses.isEmpty())) {
+                abort(RESET);
             }
             if (!isOver && status != null && responses.isEmpty()) {
                 isOver = true;

@@ -52,6 +52,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -176,7 +177,7 @@ public final class SimulatedServers implements Servers<Attempt> {
                             simulation,
                             process,
                             () -> peerPort(id, process, address),
-                            () -> lifetime(FORWARDING_RESETS)),
+                            method -> fate(FORWARDING_RESETS)),
                     () -> interleavesReads);
         });
     }
@@ -195,9 +196,9 @@ public final class SimulatedServers implements Servers<Attempt> {
     }
 
     /** When the connection of a new call is reset: for one of so many calls, after a quarter of a millisecond to half a second. */
-    private long lifetime(int oneOf) {
+    private Fate fate(int oneOf) {
         var random = randomOf("resets");
-        return isHealed || random.nextInt(oneOf) > 0 ? SimulatedChannel.LASTING : 1L << random.nextInt(18, 30);
+        return isHealed || random.nextInt(oneOf) > 0 ? Fate.GOOD : Fate.resetAfterNanos(1L << random.nextInt(18, 30));
     }
 
     /** Whether a server is running and has not stopped since it opened this store. */
@@ -281,7 +282,7 @@ public final class SimulatedServers implements Servers<Attempt> {
                 simulation,
                 this::execute,
                 () -> machine.process().isAlive() ? machine.clientPort() : null,
-                () -> SimulatedChannel.LASTING);
+                method -> Fate.GOOD);
         var rpc = new Rpc(channel, this::after, SimulatedChannel.NO_DEADLINE, true);
         return new GrpcStore(
                 change.apply(rpc),
@@ -292,15 +293,27 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     /** The real client library, with an endpoint for each machine. It begins with that of {@code server}. */
     private KvClient newClient(long server) {
+        return newClient(server, config -> config.requestTimeout(LIBRARY_TIMEOUT), method -> fate(LIBRARY_RESETS));
+    }
+
+    /** The same with other settings and connections. */
+    KvClient newClient(
+            long server, UnaryOperator<KvClientConfig> change, Function<MethodDescriptor<?, ?>, Fate> fates) {
         var ids = new ArrayList<>(cluster.ids());
         Collections.rotate(ids, -ids.indexOf(server));
         var endpoints =
                 ids.stream().map(id -> new Endpoint("server", id.intValue())).toList();
-        return new SimulatedClients().newClient(KvClientConfig.of(endpoints).requestTimeout(LIBRARY_TIMEOUT));
+        return new SimulatedClients(fates).newClient(change.apply(KvClientConfig.of(endpoints)));
     }
 
     /** The port of an endpoint is the id of its server. */
     private final class SimulatedClients implements ClientEnvironment {
+        private final Function<MethodDescriptor<?, ?>, Fate> fates;
+
+        SimulatedClients(Function<MethodDescriptor<?, ?>, Fate> fates) {
+            this.fates = fates;
+        }
+
         @Override
         public Deadline.Ticker clock() {
             return new Deadline.Ticker() {
@@ -328,7 +341,7 @@ public final class SimulatedServers implements Servers<Attempt> {
                     simulation,
                     SimulatedServers.this::execute,
                     () -> cluster.isRunning(id) ? machineOf(id).clientPort() : null,
-                    () -> lifetime(LIBRARY_RESETS));
+                    fates);
         }
     }
 
@@ -414,7 +427,8 @@ public final class SimulatedServers implements Servers<Attempt> {
         return KeyVersions.ofKeyIn(explanation, cluster.ids(), this::read);
     }
 
-    private Optional<RangeResponse> read(long server, RangeRequest request) {
+    /** Reads from the store of a server; empty if the request is refused. */
+    Optional<RangeResponse> read(long server, RangeRequest request) {
         try {
             return Optional.of(storeOf(server).range(request));
         } catch (KvException unreadable) {

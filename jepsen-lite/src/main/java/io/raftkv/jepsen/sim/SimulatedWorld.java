@@ -39,6 +39,8 @@ public final class SimulatedWorld {
     /** A drill takes as long as ten runs, and differs little from seed to seed. */
     private static final int SEEDS_PER_CRASH_DRILL = 100;
 
+    private static final int SEEDS_PER_CLIENT_DRILL = 20;
+
     private SimulatedWorld() {}
 
     private static Build configured(Build build, RunSettings settings) {
@@ -181,6 +183,10 @@ public final class SimulatedWorld {
             run.tally().ifPresent(tally -> findings.add(tally.finding()));
             findings.add(run.checked());
             crashDrill().ifPresent(findings::add);
+            if (isDrilled(SEEDS_PER_CLIENT_DRILL, 3)) {
+                findings.add(new Finding(
+                        "client library", ClientDrill.run(plan.spec().seed(), build)));
+            }
         }
 
         @Override
@@ -193,10 +199,15 @@ public final class SimulatedWorld {
             return "the code or the file has changed";
         }
 
-        /** Only some tests with random conditions have this drill, which has servers of its own. */
+        /** Only some tests with random conditions have the drills that bring servers of their own. */
+        private boolean isDrilled(int seeds, int turn) {
+            return plan.spec().conditions() == Conditions.DRAWN
+                    && Math.floorMod(plan.spec().seed(), seeds) == turn;
+        }
+
         private Optional<Finding> crashDrill() {
             long seed = plan.spec().seed();
-            if (plan.spec().conditions() != Conditions.DRAWN || Math.floorMod(seed, SEEDS_PER_CRASH_DRILL) != 2) {
+            if (!isDrilled(SEEDS_PER_CRASH_DRILL, 2)) {
                 return Optional.empty();
             }
             var result = CrashDrill.run(seed, /* isHosted= */ Math.floorDiv(seed, SEEDS_PER_CRASH_DRILL) % 2 == 0);

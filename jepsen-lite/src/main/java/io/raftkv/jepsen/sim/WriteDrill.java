@@ -1,0 +1,84 @@
+package io.raftkv.jepsen.sim;
+
+import io.grpc.MethodDescriptor;
+import io.raftkv.client.Get;
+import io.raftkv.client.KvClient;
+import io.raftkv.client.OutcomeUnknownException;
+import io.raftkv.client.Previous;
+import io.raftkv.client.Put;
+import io.raftkv.client.Txn;
+import io.raftkv.client.proto.etcdserverpb.KVGrpc;
+import io.raftkv.jepsen.sim.ClientDrill.Script;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The part of a {@link ClientDrill} in which the library must tell the truth about writes, and execute none twice. */
+record WriteDrill(ClientDrill drill) {
+    private static final int CLIENTS = 40;
+    private static final int WRITES = 3;
+    private static final Fate LOST = Fate.resetAfterResponses(0);
+    private static final Set<MethodDescriptor<?, ?>> METHODS = Set.of(KVGrpc.getPutMethod(), KVGrpc.getTxnMethod());
+
+    /** The kinds of writes, of which a session covers the first two. */
+    private enum Kind {
+        PUT,
+        TXN,
+        PUT_THAT_READS,
+        TXN_THAT_READS
+    }
+
+    void begin() {
+        var fates = List.of(Fate.REFUSED, LOST, LOST, Fate.SILENT, Fate.delayedBy(Duration.ofMillis(300)));
+        for (int number = 0; number < CLIENTS; number++) {
+            var script = drill.script(3, fates, List.of(Fate.GOOD, Fate.GOOD, Fate.REFUSED, LOST));
+            KvClient client = drill.client(script, METHODS, fate -> {});
+            var spread = drill.anyOf(List.of(Duration.ofNanos(1), Duration.ofSeconds(3)));
+            for (int write = drill.random().nextInt(WRITES); write >= 0; write--) {
+                String key = "write/" + number + "/" + write;
+                Kind kind = drill.anyOf(List.of(Kind.values()));
+                drill.within(spread, () -> {
+                    CompletableFuture<?> result = send(client, kind, key);
+                    drill.atEnd(() -> judge(kind, key, script, result));
+                });
+            }
+        }
+    }
+
+    private static CompletableFuture<?> send(KvClient client, Kind kind, String key) {
+        Put put = Put.of(key, "1");
+        return switch (kind) {
+            case PUT -> client.putAsync(put);
+            case TXN -> client.txnAsync(Txn.when().then(put));
+            case PUT_THAT_READS -> client.putAsync(put.previous(Previous.RETURNED));
+            case TXN_THAT_READS -> client.txnAsync(Txn.when().then(Get.of(key), put));
+        };
+    }
+
+    private void judge(Kind kind, String key, Script script, CompletableFuture<?> result) {
+        String write = "the write of " + key + " (connections: " + script + ")";
+        long times = drill.stored(key).map(pair -> pair.getVersion()).orElse(0L);
+        drill.require(times <= 1, () -> write + " was applied " + times + " times");
+        switch (result.state()) {
+            case SUCCESS -> drill.require(times > 0, () -> write + " was acknowledged, but not applied");
+            case FAILED -> {
+                Throwable failure = result.exceptionNow();
+                drill.require(
+                        times == 0 || failure instanceof OutcomeUnknownException,
+                        () -> write + " was applied, but the library says that it was not: " + failure);
+                drill.require(
+                        !couldBeRepeated(kind, script, failure),
+                        () -> write + " could be repeated, but failed: " + failure);
+            }
+            default -> drill.require(false, () -> write + " has not ended, long after its timeout");
+        }
+    }
+
+    private static boolean couldBeRepeated(Kind kind, Script script, Throwable failure) {
+        boolean hasSession = kind == Kind.PUT || kind == Kind.TXN;
+        return script.rest().equals(Fate.GOOD)
+                && !script.first().contains(Fate.SILENT)
+                && (hasSession || !(failure instanceof OutcomeUnknownException));
+    }
+}
