@@ -103,7 +103,7 @@ public final class TempDirectory implements AutoCloseable {
     }
 
     /** Deletes a directory with its contents. */
-    static void delete(Path directory) {
+    public static void delete(Path directory) {
         if (!Files.exists(directory)) {
             return;
         }

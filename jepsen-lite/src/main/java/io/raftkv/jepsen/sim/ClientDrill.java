@@ -13,6 +13,7 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.raft.sim.Simulation;
@@ -72,7 +73,7 @@ final class ClientDrill {
     /** Carries out the drill of a seed. */
     static Verdict run(long seed, Build build) {
         var simulation = new Simulation(seed);
-        var servers = new SimulatedServers(simulation, 3, build, SimulatedRun.usualTrace());
+        var servers = new SimulatedServers(simulation, 3, withoutSnapshots(build), SimulatedRun.usualTrace());
         servers.heal(); // no resets but those of the scripts
         try {
             simulation.runUntil(() -> !servers.cluster().leaders().isEmpty(), DrillCluster.PATIENCE);
@@ -87,6 +88,16 @@ final class ClientDrill {
         }
     }
 
+    /** A request whose entry arrives within a snapshot waits for its timeout, which would look like the library's fault. */
+    private static Build withoutSnapshots(Build build) {
+        return new Build() {
+            @Override
+            public RaftNodeConfig configure(RaftNodeConfig usual) {
+                return build.configure(usual.withPersistEvery(new RaftNodeConfig.PersistEvery(100_000, 1 << 30)));
+            }
+        };
+    }
+
     private Verdict run() {
         if (hasUsers) {
             enableAuthentication();
@@ -98,6 +109,10 @@ final class ClientDrill {
         new LeaseDrill(this).begin();
         drilled.simulation().runFor(LENGTH);
         finalChecks.forEach(Runnable::run);
+        var expiries = new ExpiryDrill(drilled);
+        expiries.lateRenewals()
+                .or(() -> hasUsers ? Optional.empty() : expiries.checkpoint())
+                .ifPresent(wrong::add);
         return wrong.isEmpty()
                 ? new Verdict.Valid(finalChecks.size() + " writes, watches and leases were right over bad connections")
                 : new Verdict.Invalid(wrong.getFirst());

@@ -56,7 +56,7 @@ final class Drills {
     /** One run of so many has an outage, which takes longer than the other drills. */
     private static final int RUNS_PER_OUTAGE = 10;
 
-    /** Each of the last drills has one run of so many. */
+    /** Each of the last drills has one or two runs of so many. */
     private static final int RUNS_PER_LAST_DRILL = 12;
 
     /** Refusals that say something about the data, and are therefore answers. */
@@ -102,8 +102,9 @@ final class Drills {
         }
         return end(
                 switch (random.nextInt(RUNS_PER_LAST_DRILL)) {
-                    case 0 -> new MemberDrill(drilled, random).run();
+                    case 0 -> new MemberDrill(drilled, random, /* asksLeader= */ false).run();
                     case 1 -> new CatchUpDrill(drilled).run();
+                    case 2, 3 -> new MemberDrill(drilled, random, /* asksLeader= */ true).run();
                     default -> Optional.empty();
                 });
     }

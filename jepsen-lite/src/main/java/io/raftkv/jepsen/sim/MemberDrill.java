@@ -15,6 +15,8 @@ import io.raftkv.client.proto.etcdserverpb.MemberRemoveResponse;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateRequest;
 import io.raftkv.client.proto.etcdserverpb.MemberUpdateResponse;
 import io.raftkv.jepsen.workload.Rpc;
+import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.ForwardedChange;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Parcel;
@@ -48,9 +50,11 @@ final class MemberDrill {
     private final DrillCluster drilled;
     private final SimulatedCluster<?> cluster;
     private final RandomGenerator random;
+    private final boolean asksLeader;
     private @Nullable String wrong;
 
-    MemberDrill(DrillCluster drilled, RandomGenerator random) {
+    MemberDrill(DrillCluster drilled, RandomGenerator random, boolean asksLeader) {
+        this.asksLeader = asksLeader;
         this.drilled = drilled;
         this.cluster = drilled.cluster();
         this.random = random;
@@ -119,7 +123,7 @@ final class MemberDrill {
         return member.getPeerURLsList().equals(List.of(url));
     }
 
-    /** Asks a follower for a change. Empty if it has failed, or its answer is wrong. */
+    /** Asks for a change. Empty if it has failed, or its answer is wrong. */
     private <Q extends Message, A> Optional<A> change(
             MethodDescriptor<Q, A> method, Q request, Function<A, List<Member>> shown, Predicate<List<Member>> isMade) {
         var now = DrillCluster.of(drilled.simulation(), drilled.servers());
@@ -127,7 +131,7 @@ final class MemberDrill {
             return Optional.empty();
         }
         long leader = now.get().leader();
-        long asked = now.get().followers().getFirst();
+        long asked = asksLeader ? leader : now.get().followers().getFirst();
         var response = DrillCluster.rpcOf(drilled.servers().store(asked)).ask(method, request);
         if (random.nextBoolean()) {
             loseLeader(leader, response);
@@ -151,13 +155,23 @@ final class MemberDrill {
     /** Cuts off the leader before the change reaches it, or while it makes the change. */
     private void loseLeader(long leader, CompletableFuture<?> response) {
         SimulatedNetwork network = cluster.network();
-        network.hold(parcel -> parcel instanceof Parcel.OfMessage(ForwardedChange change));
+        network.hold(parcel -> parcel instanceof Parcel.OfMessage(var message)
+                && (asksLeader ? carriesChange(message) : message instanceof ForwardedChange));
         drilled.simulation().runUntil(() -> response.isDone() || !network.held().isEmpty(), DrillCluster.PATIENCE);
+        if (asksLeader && random.nextBoolean()) {
+            network.held().forEach(network::drop); // only the leader has the entry
+            drilled.isolate(leader);
+        }
         network.release();
         if (random.nextBoolean()) {
             drilled.simulation().runFor(Duration.ofNanos(random.nextLong(CHANGE_NANOS)));
         }
         drilled.isolate(leader);
+    }
+
+    private static boolean carriesChange(Object message) {
+        return message instanceof AppendEntries request
+                && request.entries().stream().anyMatch(entry -> entry.type() == EntryType.CONFIGURATION);
     }
 
     /** Lists the members, linearizably. */

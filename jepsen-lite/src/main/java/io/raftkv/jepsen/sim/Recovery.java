@@ -329,7 +329,9 @@ final class Recovery {
             words.add("S" + id + ": " + state);
         }
         return different.size() == 1
-                ? new Verdict.Valid(String.join("; ", words))
+                ? servers.differentRecord(members())
+                        .<Verdict>map(record -> new Verdict.Invalid("the members' stores differ: " + record))
+                        .orElse(new Verdict.Valid(String.join("; ", words)))
                 : new Verdict.Invalid("the members' stores differ: " + servers.differenceOf(members()) + "\n  "
                         + String.join("; ", words));
     }

@@ -90,4 +90,9 @@ interface Servers<A extends Invocation> {
 
     /** From now on, reads that need no other server may come in the middle of a write, as those of other threads do. */
     default void interleaveReads() {}
+
+    /** A record, such as that of a lease or a session, in which servers differ that have applied and compacted the same. */
+    default Optional<String> differentRecord(List<Long> ids) {
+        return Optional.empty();
+    }
 }

@@ -46,10 +46,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -100,6 +103,7 @@ public final class SimulatedServers implements Servers<Attempt> {
     private int checkups;
     private boolean interleavesReads;
     private boolean isHealed;
+    private boolean isUnobserved;
 
     /** One server is enough to check the quota. */
     private boolean hasKeptQuota;
@@ -135,6 +139,8 @@ public final class SimulatedServers implements Servers<Attempt> {
         memory.crash();
         var store = new MvccStore(memory, build.storeLimits());
         stores.put(server, store);
+        StoredStateWatch.watch(
+                simulation, server, store, () -> isAlive(server, store), () -> unobserved(() -> new MvccStore(memory)));
         var usual = new KvStateMachine(store, randomOf("snapshots of S" + server));
         var stateMachine = new DefragmentedStateMachine(build.stateMachine(usual, store));
         stateMachines.put(server, stateMachine);
@@ -151,8 +157,18 @@ public final class SimulatedServers implements Servers<Attempt> {
 
     private void beforeStep(long server) {
         SimulatedMachine running = machines.get(server);
-        if (running != null) {
+        if (running != null && !isUnobserved) {
             running.beforeStep();
+        }
+    }
+
+    /** Reads records for a check. No waiting request runs between these steps, so the check changes nothing. */
+    private <T> T unobserved(Supplier<T> read) {
+        isUnobserved = true;
+        try {
+            return read.get();
+        } finally {
+            isUnobserved = false;
         }
     }
 
@@ -420,6 +436,32 @@ public final class SimulatedServers implements Servers<Attempt> {
     @Override
     public String differenceOf(List<Long> ids) {
         return StoreDifference.text(ids, this::read);
+    }
+
+    @Override
+    public Optional<String> differentRecord(List<Long> ids) {
+        long first = ids.getFirst();
+        var comparable = ids.stream()
+                .filter(id -> storeOf(id).state().appliedIndex()
+                        == storeOf(first).state().appliedIndex())
+                .filter(id -> storeOf(id)
+                        .compaction()
+                        .whenFreed(storeOf(id).state().compactedRevision())
+                        .isDone())
+                .toList();
+        Map<Long, Set<String>> records = new TreeMap<>();
+        comparable.forEach(id -> records.put(id, unobserved(() -> {
+            try (var view = Objects.requireNonNull(memories.get(id)).view()) {
+                return new LinkedHashSet<>(RocksDrill.contents(view));
+            }
+        })));
+        return records.entrySet().stream()
+                .flatMap(one -> records.entrySet().stream()
+                        .flatMap(other -> one.getValue().stream()
+                                .filter(record -> !other.getValue().contains(record))
+                                .map(record -> "S" + one.getKey() + " has the record " + record + ", and S"
+                                        + other.getKey() + " does not")))
+                .findFirst();
     }
 
     @Override

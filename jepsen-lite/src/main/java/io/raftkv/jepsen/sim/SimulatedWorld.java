@@ -187,6 +187,9 @@ public final class SimulatedWorld {
                 findings.add(new Finding(
                         "client library", ClientDrill.run(plan.spec().seed(), build)));
             }
+            if (isDrilled(SEEDS_PER_CRASH_DRILL, 4)) {
+                findings.add(new Finding("RocksDB", RocksDrill.run(plan.spec().seed())));
+            }
         }
 
         @Override

@@ -1,6 +1,8 @@
 package io.raftkv.jepsen.sim;
 
 import io.grpc.MethodDescriptor;
+import io.raftkv.client.Compare;
+import io.raftkv.client.Delete;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.OutcomeUnknownException;
@@ -9,6 +11,7 @@ import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.jepsen.sim.ClientDrill.Script;
+import io.raftkv.jepsen.workload.Etcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,17 +19,27 @@ import java.util.concurrent.CompletableFuture;
 
 /** The part of a {@link ClientDrill} in which the library must tell the truth about writes, and execute none twice. */
 record WriteDrill(ClientDrill drill) {
-    private static final int CLIENTS = 40;
+    private static final int CLIENTS = 60;
     private static final int WRITES = 3;
     private static final Fate LOST = Fate.resetAfterResponses(0);
     private static final Set<MethodDescriptor<?, ?>> METHODS = Set.of(KVGrpc.getPutMethod(), KVGrpc.getTxnMethod());
 
-    /** The kinds of writes, of which a session covers the first two. */
+    /** The shapes of writes, from which the library decides whether it may repeat one. */
     private enum Kind {
-        PUT,
-        TXN,
-        PUT_THAT_READS,
-        TXN_THAT_READS
+        PUT(true),
+        TXN(true),
+        TXN_THAT_WRITES_OTHERWISE(true),
+        PUT_THAT_READS(false),
+        TXN_THAT_READS(false),
+        TXN_THAT_READS_OR_WRITES(false),
+        NESTED_TXN(false),
+        DELETION_THAT_READS(false);
+
+        private final boolean hasSession;
+
+        Kind(boolean hasSession) {
+            this.hasSession = hasSession;
+        }
     }
 
     void begin() {
@@ -48,11 +61,18 @@ record WriteDrill(ClientDrill drill) {
 
     private static CompletableFuture<?> send(KvClient client, Kind kind, String key) {
         Put put = Put.of(key, "1");
+        Compare never = Compare.exists(Etcd.bytes("absent"));
         return switch (kind) {
             case PUT -> client.putAsync(put);
             case TXN -> client.txnAsync(Txn.when().then(put));
             case PUT_THAT_READS -> client.putAsync(put.previous(Previous.RETURNED));
             case TXN_THAT_READS -> client.txnAsync(Txn.when().then(Get.of(key), put));
+            case TXN_THAT_WRITES_OTHERWISE -> client.txnAsync(Txn.when(never).otherwise(put));
+            case TXN_THAT_READS_OR_WRITES ->
+                client.txnAsync(Txn.when(never).then(Get.of(key)).otherwise(put));
+            case NESTED_TXN -> client.txnAsync(Txn.when().then(Txn.when(never).otherwise(put)));
+            case DELETION_THAT_READS ->
+                client.txnAsync(Txn.when().then(Delete.of("absent").previous(Previous.RETURNED), put));
         };
     }
 
@@ -76,9 +96,8 @@ record WriteDrill(ClientDrill drill) {
     }
 
     private static boolean couldBeRepeated(Kind kind, Script script, Throwable failure) {
-        boolean hasSession = kind == Kind.PUT || kind == Kind.TXN;
         return script.rest().equals(Fate.GOOD)
                 && !script.first().contains(Fate.SILENT)
-                && (hasSession || !(failure instanceof OutcomeUnknownException));
+                && (kind.hasSession || !(failure instanceof OutcomeUnknownException));
     }
 }

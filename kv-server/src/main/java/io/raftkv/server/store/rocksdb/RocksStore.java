@@ -3,6 +3,8 @@ package io.raftkv.server.store.rocksdb;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.OrderedStore;
@@ -43,7 +45,12 @@ public final class RocksStore extends RegionStore {
      * @throws StorageException if the directory is locked by another process, damaged, or not writable
      */
     public static RocksStore open(Path path) {
-        var directory = StoreDirectory.open(path);
+        return open(path, NioDisk.open(path));
+    }
+
+    /** The same with a disk for this directory, through which a test sees most steps that are not RocksDB's own. */
+    public static RocksStore open(Path path, Disk disk) {
+        var directory = StoreDirectory.open(path, disk);
         RocksDatabase live;
         try {
             live = RocksDatabase.open(directory.live());

@@ -1,5 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
+import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;
@@ -62,9 +63,14 @@ public final class SharedRocks implements AutoCloseable {
      *     format
      */
     public static SharedRocks open(Path path) {
+        return open(path, NioDisk.open(path));
+    }
+
+    /** The same with a disk for this directory, through which a test sees most steps that are not RocksDB's own. */
+    public static SharedRocks open(Path path, Disk disk) {
         try {
-            boolean isNew = checkFormat(NioDisk.open(path));
-            var directory = StoreDirectory.open(path);
+            boolean isNew = checkFormat(disk);
+            var directory = StoreDirectory.open(path, disk);
             SharedRocks rocks;
             try {
                 if (isNew) {
@@ -83,7 +89,7 @@ public final class SharedRocks implements AutoCloseable {
     }
 
     /** Returns whether the directory is new. */
-    private static boolean checkFormat(NioDisk disk) throws IOException {
+    private static boolean checkFormat(Disk disk) throws IOException {
         boolean exists = disk.exists(FORMAT_FILE);
         if (!exists && !disk.exists(CurrentFile.NAME)) {
             return true;

@@ -2,6 +2,7 @@ package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
+import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.SnapshotInbox;
@@ -38,11 +39,11 @@ final class StoreDirectory implements AutoCloseable {
     private static final String TABLE_SUFFIX = ".sst";
 
     private final Path root;
-    private final NioDisk disk;
+    private final Disk disk;
     private final AutoCloseable lock;
     private CurrentFile current;
 
-    private StoreDirectory(Path root, NioDisk disk, AutoCloseable lock, CurrentFile current) {
+    private StoreDirectory(Path root, Disk disk, AutoCloseable lock, CurrentFile current) {
         this.root = root;
         this.disk = disk;
         this.lock = lock;
@@ -55,7 +56,11 @@ final class StoreDirectory implements AutoCloseable {
      * @throws StorageException if the directory is locked by another process, damaged, or not writable
      */
     static StoreDirectory open(Path root) {
-        var disk = NioDisk.open(root);
+        return open(root, NioDisk.open(root));
+    }
+
+    /** The same with a disk for this directory. */
+    static StoreDirectory open(Path root, Disk disk) {
         AutoCloseable lock = lock(root, disk);
         try {
             return new StoreDirectory(root, disk, lock, current(disk));
@@ -68,7 +73,7 @@ final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    private static AutoCloseable lock(Path root, NioDisk disk) {
+    private static AutoCloseable lock(Path root, Disk disk) {
         try {
             return disk.lock();
         } catch (StorageException e) {
@@ -81,7 +86,7 @@ final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    private static CurrentFile current(NioDisk disk) throws IOException {
+    private static CurrentFile current(Disk disk) throws IOException {
         Optional<CurrentFile> current = CurrentFile.read(disk);
         List<String> databases =
                 disk.list("").stream().filter(StoreDirectory::isDatabase).toList();
@@ -107,7 +112,7 @@ final class StoreDirectory implements AutoCloseable {
     }
 
     /** The directory as a disk, for other users of it. */
-    NioDisk disk() {
+    Disk disk() {
         return disk;
     }
 
