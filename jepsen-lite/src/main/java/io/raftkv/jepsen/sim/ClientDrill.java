@@ -13,6 +13,7 @@ import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.workload.Etcd;
 import io.raftkv.jepsen.workload.Rpc;
 import io.raftkv.jepsen.workload.Store;
+import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
@@ -41,6 +42,7 @@ final class ClientDrill {
     /** After this time, every request has ended, and every watch has had good connections for long enough. */
     private static final Duration LENGTH = Duration.ofSeconds(25);
 
+    private static final Duration DELAY = Duration.ofNanos(300_000);
     private static final Duration LAG = Duration.ofMillis(200);
     private static final String USER = "root";
     private static final String PASSWORD = "drill";
@@ -73,7 +75,7 @@ final class ClientDrill {
     /** Carries out the drill of a seed. */
     static Verdict run(long seed, Build build) {
         var simulation = new Simulation(seed);
-        var servers = new SimulatedServers(simulation, 3, withoutSnapshots(build), SimulatedRun.usualTrace());
+        var servers = new SimulatedServers(simulation, 3, withUsualLimits(build), SimulatedRun.usualTrace());
         servers.heal(); // no resets but those of the scripts
         try {
             simulation.runUntil(() -> !servers.cluster().leaders().isEmpty(), DrillCluster.PATIENCE);
@@ -88,12 +90,18 @@ final class ClientDrill {
         }
     }
 
-    /** A request whose entry arrives within a snapshot waits for its timeout, which would look like the library's fault. */
-    private static Build withoutSnapshots(Build build) {
+    /**
+     * With the small limits of other simulations, the follower that lags would fall behind by seconds and need snapshots. Requests
+     * would then time out there, which would look like the library's fault.
+     */
+    private static Build withUsualLimits(Build build) {
         return new Build() {
             @Override
-            public RaftNodeConfig configure(RaftNodeConfig usual) {
-                return build.configure(usual.withPersistEvery(new RaftNodeConfig.PersistEvery(100_000, 1 << 30)));
+            public RaftNodeConfig configure(RaftNodeConfig small) {
+                RaftConfig raft =
+                        small.raft().withWindows(RaftConfig.Windows.DEFAULTS).withRetainedEntries(100_000);
+                return build.configure(
+                        RaftNodeConfig.of(small.clusterId(), raft).withStorage(small.storage()));
             }
         };
     }
@@ -102,6 +110,8 @@ final class ClientDrill {
         if (hasUsers) {
             enableAuthentication();
         }
+        // Constant delays keep messages in order, as on TCP. A proposal that is overtaken would wait for its timeout.
+        drilled.cluster().network().setConditions(LinkConditions.GOOD.withDelays(DELAY, DELAY));
         var lagging = new Link(drilled.leader(), drilled.followers().getFirst());
         drilled.cluster().network().setConditions(lagging, LinkConditions.GOOD.withDelays(LAG, LAG));
         new WriteDrill(this).begin();

@@ -53,7 +53,7 @@ record ExpiryDrill(DrillCluster drilled) {
         var unused = store.keepAlive(Etcd.keepAlive(id))
                 .thenAccept(renewed -> drilled.simulation()
                         .schedule(Duration.ofSeconds(1).toNanos(), () -> {
-                            var asked = store.timeToLive(look).thenAccept(left -> {
+                            var unusedLook = store.timeToLive(look).thenAccept(left -> {
                                 long age = drilled.simulation().now() - sent;
                                 if (renewed.getTTL() > 0 && left.getTTL() < 0 && age < SHORT.toNanos()) {
                                     wrong.add("a lease was renewed for " + renewed.getTTL()

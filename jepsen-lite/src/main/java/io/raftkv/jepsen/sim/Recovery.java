@@ -270,9 +270,11 @@ final class Recovery {
 
     /** Repeats a request to a server until it succeeds or the answer is wrong. */
     private final class Service {
+        private static final String NOT_RUNNING = "it does not run";
+
         private final long server;
         private final LongFunction<CompletableFuture<?>> request;
-        private CompletableFuture<?> answer = CompletableFuture.failedFuture(new NotDoneException("it does not run"));
+        private CompletableFuture<?> answer = CompletableFuture.failedFuture(new NotDoneException(NOT_RUNNING));
         private String refusal = "it did not answer";
         private boolean isWrong;
 
@@ -299,6 +301,7 @@ final class Recovery {
             var running = cluster().isRunning(server) ? cluster().node(server) : null;
             if (running != null && !running.equals(asked)) {
                 asked = running;
+                refusal = refusal.equals(NOT_RUNNING) ? "it did not answer" : refusal;
                 answer = request.apply(server);
             }
             return false;

@@ -284,7 +284,7 @@ final class RocksDrill {
     }
 
     private Space anySpace() {
-        return Space.values()[random.nextInt(Space.values().length)];
+        return List.of(Space.values()).get(random.nextInt(Space.values().length));
     }
 
     /** Short, so that keys meet, and with the lowest and the highest byte. */

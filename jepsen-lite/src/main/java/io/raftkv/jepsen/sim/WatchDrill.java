@@ -88,7 +88,7 @@ final class WatchDrill {
             keys.forEach(key -> changes.add(new Change(revision, type, key)));
             if (left == leftAtCompaction) {
                 compacted = revision;
-                var compaction = drill.store().compact(Etcd.compact(revision));
+                var unusedCompaction = drill.store().compact(Etcd.compact(revision));
             }
             drill.within(WRITING.multipliedBy(2).dividedBy(WRITES), () -> write(left - 1, leftAtCompaction));
         });
@@ -129,7 +129,7 @@ final class WatchDrill {
                     first = first == 0 ? drill.revision() + 1 : first;
                     take(watcher);
                     drill.within(WRITING, () -> {
-                        var asked = watcher.progressAsync().thenAccept(revision -> progress = revision);
+                        var unusedProgress = watcher.progressAsync().thenAccept(revision -> progress = revision);
                     });
                 }
             });

@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.sim;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.jepsen.process.TempDirectory;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.DiskFile;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchedDisk implements Disk {
     /** A name whose directory has not been fsynced. {@code from} is its former name, and {@code replaced} its former content. */
-    private record NewName(String path, @Nullable String from, byte @Nullable [] replaced) {}
+    private record NewName(
+            String path, @Nullable String from, @Nullable ByteString replaced) {}
 
     private final Path root;
     private final Disk real;
@@ -67,7 +69,7 @@ final class WatchedDisk implements Disk {
             }
             TempDirectory.delete(path);
             if (name.replaced() != null) {
-                Files.write(path, name.replaced());
+                Files.write(path, name.replaced().toByteArray());
             }
         }
     }
@@ -113,7 +115,8 @@ final class WatchedDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        newNames.add(new NewName(to, from, exists(to) ? Files.readAllBytes(root.resolve(to)) : null));
+        newNames.add(
+                new NewName(to, from, exists(to) ? ByteString.copyFrom(Files.readAllBytes(root.resolve(to))) : null));
         real.rename(from, to);
         durableSizes.remove(to);
         Optional.ofNullable(durableSizes.remove(from)).ifPresent(size -> durableSizes.put(to, size));

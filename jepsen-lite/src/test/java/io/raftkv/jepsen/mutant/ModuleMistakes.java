@@ -145,7 +145,7 @@ final class ModuleMistakes {
                     "kv-client",
                     "client.Lease",
                     "endNanos = now + nanos(renewed.ttl());",
-                    "endNanos = System.nanoTime() + nanos(renewed.ttl());"),
+                    "endNanos = now() + nanos(renewed.ttl());"),
             bug(
                     "a retried write remembers only its previous attempt's doubt",
                     "kv-client",
@@ -163,7 +163,7 @@ final class ModuleMistakes {
                     "kv-client",
                     "client.Lease",
                     "endNanos = now + nanos(renewed.ttl());",
-                    "endNanos = System.nanoTime() + nanos(renewed.ttl());"),
+                    "endNanos = now() + nanos(renewed.ttl());"),
             bug(
                     "later pages of a historical range are read at the revision of the first answer",
                     "kv-client",
@@ -173,7 +173,7 @@ final class ModuleMistakes {
 
     private ModuleMistakes() {}
 
-    private static Mutant bug(String name, String module, String type, String right, String wrong) {
+    static Mutant bug(String name, String module, String type, String right, String wrong) {
         return Mutant.of(name, Trial.DRAWN, 1, new Replacement(module, "io.raftkv." + type, right, wrong));
     }
 }

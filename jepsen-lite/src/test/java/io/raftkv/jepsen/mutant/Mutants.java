@@ -294,6 +294,7 @@ final class Mutants {
                 Map.entry(
                         "known",
                         Stream.concat(FOUND.stream(), NOT_FOUND.stream()).toList()),
+                Map.entry("drilled", DrilledMistakes.ALL),
                 Map.entry("modules", ModuleMistakes.ALL),
                 Map.entry("process", ProcessMistakes.ALL),
                 Map.entry("rare", RareMistakes.ALL),

@@ -29,6 +29,22 @@ final class RareMistakes {
                                     "disk.delete(PATH);"))
                     .foundBy(502),
             Mutant.of(
+                            "a retried write forgets the doubt about an earlier attempt",
+                            Trial.DRAWN,
+                            1,
+                            new Replacement(
+                                    "kv-client",
+                                    "io.raftkv.client.UnaryCall",
+                                    "mayBeDone |= verdict",
+                                    "mayBeDone = verdict"))
+                    .foundBy(3),
+            Mutant.of(
+                            "the store renames a file that it has not fsynced",
+                            Trial.DRAWN,
+                            1,
+                            ofServer("store.rocksdb.CurrentFile", "file.force();", ""))
+                    .foundBy(4),
+            Mutant.of(
                     "the encoder drops the round of an accepted AppendEntries",
                     Trial.of("register", "none").seconds(1),
                     1,

@@ -1,0 +1,21 @@
+package io.raftkv.jepsen.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.jepsen.checker.Verdict;
+import org.junit.jupiter.api.Test;
+
+/** The drills that bring servers or stores of their own. The injected bugs of the group {@code rare} show that they can fail. */
+class OwnDrillsTest {
+
+    /** On links that reorder messages, a client of this seed could not open its session, and was accused. */
+    @Test
+    void theClientLibraryIsRightOverBadConnections() {
+        assertThat(ClientDrill.run(2443, Build.CORRECT)).isInstanceOf(Verdict.Valid.class);
+    }
+
+    @Test
+    void theStoresOnRocksDbSurvivePowerLosses() {
+        assertThat(RocksDrill.run(4)).isInstanceOf(Verdict.Valid.class);
+    }
+}
