@@ -58,6 +58,10 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -105,6 +109,15 @@
       </resource>
       <resource>
         <directory>course/src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- What "jepsen-lite init" writes. -->
+        <directory>examples/systems/etcd</directory>
+        <targetPath>io/raftkv/jepsen/command/init</targetPath>
+        <includes>
+          <include>system.yaml</include>
+          <include>client.py</include>
+        </includes>
       </resource>
       <resource>
         <!-- The lessons show their own source. -->

@@ -294,6 +294,23 @@ jobs:
           mvn -B verify -DskipITs -Dtest=TotalApplyTest -Dsurefire.failIfNoSpecifiedTests=false
           -Draftkv.extremes.seeds=1000 -Draftkv.extremes.seed=${{ github.run_number }}000
 
+  jepsen-systems:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: .ci/systems/run
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: system-reports
+          path: target/systems
+
   jepsen-processes:
     runs-on: ubuntu-latest
     timeout-minutes: 90
@@ -305,7 +322,7 @@ jobs:
           java-version: 25
           cache: maven
       - run: sudo apt-get update && sudo apt-get install -y etcd-server faketime iproute2 nftables
-      # Three quarters of an hour of real processes, as root for the namespaces, another seed each night.
+      # Three quarters of an hour of real processes, as root for the small disks, another seed each night.
       - run: |
           run() {
             sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" jepsen-lite/bin/jepsen-lite run --world process \

@@ -200,6 +200,7 @@
         <include>jepsen-lite/examples/README.md</include>
         <include>jepsen-lite/examples/ci/github-go.yml</include>
         <include>jepsen-lite/examples/ci/github-python.yml</include>
+        <include>jepsen-lite/examples/ci/github-system.yml</include>
         <include>jepsen-lite/examples/ci/gitlab-go.yml</include>
         <include>jepsen-lite/examples/ci/gitlab-python.yml</include>
         <include>jepsen-lite/examples/go/go.mod</include>
@@ -209,6 +210,30 @@
         <include>jepsen-lite/examples/go/storage.go</include>
         <include>jepsen-lite/examples/javascript/node.js</include>
         <include>jepsen-lite/examples/python/node.py</include>
+        <include>jepsen-lite/examples/systems</include>
+        <include>jepsen-lite/examples/systems/README.md</include>
+        <include>jepsen-lite/examples/systems/etcd</include>
+        <include>jepsen-lite/examples/systems/etcd/client.py</include>
+        <include>jepsen-lite/examples/systems/etcd/raft-kv.yaml</include>
+        <include>jepsen-lite/examples/systems/etcd/system.yaml</include>
+        <include>jepsen-lite/examples/systems/hashicorp-raft</include>
+        <include>jepsen-lite/examples/systems/hashicorp-raft/go.mod</include>
+        <include>jepsen-lite/examples/systems/hashicorp-raft/go.sum</include>
+        <include>jepsen-lite/examples/systems/hashicorp-raft/main.go</include>
+        <include>jepsen-lite/examples/systems/hashicorp-raft/system.yaml</include>
+        <include>jepsen-lite/examples/systems/http_client.py</include>
+        <include>jepsen-lite/examples/systems/ratis</include>
+        <include>jepsen-lite/examples/systems/ratis/pom.xml</include>
+        <include>jepsen-lite/examples/systems/ratis/src</include>
+        <include>jepsen-lite/examples/systems/ratis/src/Registers.java</include>
+        <include>jepsen-lite/examples/systems/ratis/system.yaml</include>
+        <include>jepsen-lite/examples/systems/redis</include>
+        <include>jepsen-lite/examples/systems/redis/client.py</include>
+        <include>jepsen-lite/examples/systems/redis/system.yaml</include>
+        <include>jepsen-lite/examples/systems/zookeeper</include>
+        <include>jepsen-lite/examples/systems/zookeeper/client.py</include>
+        <include>jepsen-lite/examples/systems/zookeeper/reads.yaml</include>
+        <include>jepsen-lite/examples/systems/zookeeper/writes.yaml</include>
         <include>jepsen-lite/src</include>
         <include>jepsen-lite/src/test</include>
         <include>jepsen-lite/src/test/java</include>

@@ -49,6 +49,7 @@ public final class JepsenLite {
         return new CommandLine(new JepsenLite())
                 .addSubcommand(new ListCommand())
                 .addSubcommand(new RunCommand())
+                .addSubcommand(new InitCommand())
                 .addSubcommand(new ExploreCommand())
                 .addSubcommand(new ReplayCommand())
                 .addSubcommand(new ShrinkCommand())

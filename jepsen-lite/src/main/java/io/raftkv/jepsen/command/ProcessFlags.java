@@ -44,8 +44,8 @@ final class ProcessFlags {
             names = "--network",
             defaultValue = "proxy",
             paramLabel = "KIND",
-            description = "with --world process: how links are cut, proxy (one on each link) or namespaces (of Linux,"
-                    + " needs root) (default: ${DEFAULT-VALUE})")
+            description = "with --world process: how links are cut, proxy (one on each link) or namespaces (of Linux)"
+                    + " (default: ${DEFAULT-VALUE}; with --system namespaces where they are possible)")
     private String network = "";
 
     @Option(
@@ -137,7 +137,7 @@ final class ProcessFlags {
         return new Program.Running(endpoints.stream().map(Endpoint::parse).toList());
     }
 
-    private NetworkKind networkKind() {
+    NetworkKind networkKind() {
         return switch (network) {
             case "proxy" -> NetworkKind.PROXY;
             case "namespaces" -> NetworkKind.NAMESPACES;

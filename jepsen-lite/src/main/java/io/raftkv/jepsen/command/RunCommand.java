@@ -6,7 +6,9 @@ import io.raftkv.jepsen.node.NodeWorkloads;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.process.ProcessDraw;
 import io.raftkv.jepsen.process.ProcessOptions;
+import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.process.ProcessWorld;
+import io.raftkv.jepsen.process.SystemWorld;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.NodeProgram;
@@ -17,6 +19,8 @@ import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
 import io.raftkv.jepsen.sim.Build;
 import io.raftkv.jepsen.sim.SimulatedWorld;
+import io.raftkv.jepsen.system.SystemDescription;
+import io.raftkv.jepsen.system.SystemFile;
 import io.raftkv.jepsen.workload.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +29,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,6 +49,7 @@ import picocli.CommandLine.Option;
             "  jepsen-lite run --within 1h --nemesis membership+kill",
             "  jepsen-lite run --within 1h --world process --target etcd",
             "  jepsen-lite run --workload register --nemesis partition-half+kill --runs 100",
+            "  jepsen-lite run --system system.yaml --within 10m --report report",
             "  jepsen-lite run --node ./my-node --workload lin-kv --within 10m",
             "  jepsen-lite test -w broadcast --bin ./my-node --node-count 5 --time-limit 20 --nemesis partition"
         })
@@ -51,6 +58,8 @@ final class RunCommand extends Subcommand {
     private static final String SIMULATION = SavedRun.SIMULATION;
     private static final String PROCESSES = "process";
     private static final Duration USUAL_SEARCH = Duration.ofMinutes(10);
+    private static final Duration SEARCH_OF_SYSTEM = Duration.ofMinutes(2);
+    private static final Duration TO_SHRINK = Duration.ofMinutes(3);
 
     /** With one of these flags and without --within, there is one test, which they describe. */
     private static final List<String> OF_ONE_TEST = List.of(
@@ -65,6 +74,9 @@ final class RunCommand extends Subcommand {
             "--time-limit",
             "--runs",
             "--conditions");
+
+    private static final List<String> NOT_FOR_SYSTEMS =
+            List.of("--world", "--conditions", "--node", "--target", "--command", "--endpoints", "--clocks");
 
     /** They only restrict a search. */
     private static final List<String> NARROWING = List.of("--world", "--workload", "--nemesis");
@@ -102,6 +114,18 @@ final class RunCommand extends Subcommand {
                             + " them only for a violation")
     private @Nullable Path report;
 
+    @Option(
+            names = "--system",
+            paramLabel = "FILE",
+            description =
+                    "test the real servers that this YAML file describes; init writes an example. Without other flags, a search of 2m")
+    private @Nullable Path system;
+
+    @Option(
+            names = "--no-shrink",
+            description = "with --system: after a search has found a violation, do not look for a shorter schedule")
+    private boolean skipsShrinking;
+
     @Mixin
     private final TestFlags flags = new TestFlags();
 
@@ -119,7 +143,7 @@ final class RunCommand extends Subcommand {
         if (world.equals(PROCESSES) && isGiven("--conditions")) {
             throw badUsage("--conditions: only for --world sim");
         }
-        if (world.equals(SIMULATION) && !processFlags.text().isEmpty()) {
+        if (world.equals(SIMULATION) && system == null && !processFlags.text().isEmpty()) {
             throw badUsage(processFlags.text().strip() + ": only for --world process");
         }
         if (report != null) {
@@ -129,6 +153,11 @@ final class RunCommand extends Subcommand {
             throw badUsage("--runs is " + runs + ", but must be at least 1: nothing would be tested");
         }
         flags.requireOneSourceOfFaults();
+        if (system != null) {
+            return test(system);
+        } else if (skipsShrinking) {
+            throw badUsage("--no-shrink: only with --system");
+        }
         NodeProgram program = program();
         if (program != null) {
             return test(program);
@@ -201,6 +230,40 @@ final class RunCommand extends Subcommand {
                 ? runEach(first, plan -> NodeWorld.of(err()::println).open(plan, () -> false))
                 : new SearchRun(reportOfRun(), first.seed(), within)
                         .searchPrograms(new NodeDraw(first, flags.drawnParts()));
+    }
+
+    private int test(Path file) throws IOException {
+        for (String flag : Stream.concat(NOT_FOR_SYSTEMS.stream(), NodeFlags.NEED_A_PROGRAM.stream())
+                .toList()) {
+            if (isGiven(flag)) {
+                throw badUsage(flag + ": not with --system");
+            }
+        }
+        if (!command().getParseResult().matchedPositionals().isEmpty()) {
+            throw badUsage("--system takes one file, and no further arguments");
+        }
+        SystemDescription description = validated(() -> SystemFile.read(file));
+        var network = isGiven("--network") ? validated(processFlags::networkKind) : null;
+        var systemWorld = SystemWorld.of(description, network, null, err()::println);
+        String networkFlag = network == NetworkKind.PROXY ? " --network proxy" : "";
+        var search = new SystemSearch(
+                systemWorld, new RunReport(out(), err(), flags.schedule(), networkFlag, report, false));
+        if (within != null && (flags.schedule() != null || isGiven("--runs"))) {
+            throw badUsage("--within chooses random faults for each run; omit it, or --schedule and --runs");
+        }
+        if (within != null
+                || Stream.of("--nemesis", "--schedule", "--runs", "--time", "--time-limit")
+                        .noneMatch(this::isGiven)) {
+            return search.search(
+                    seed -> flags.changed(systemWorld.draw(seed)),
+                    flags.seed(),
+                    within == null ? SEARCH_OF_SYSTEM : within,
+                    skipsShrinking ? null : TO_SHRINK);
+        }
+        return search.runEach(LongStream.range(0, runs)
+                .mapToObj(run -> flags.changed(systemWorld.draw(flags.seed() + run)))
+                .map(test -> Plan.of(test, flags.scheduleOf(test)))
+                .toList());
     }
 
     private boolean isGiven(String flag) {

@@ -60,9 +60,20 @@ record RunReport(
         if (world instanceof ReplayableWorld replayable) {
             replayable.notes().forEach(out::println);
         }
+        write(world, result);
+        if (!result.isGood()) {
+            sayHowToRepeat(world, result);
+        }
+        return outcome.exitCode();
+    }
+
+    /** Writes the files of a run if a directory was given. */
+    void write(World world, TestResult result) throws IOException {
         if (directory != null) {
             var traces = new ServerTraces(directory.resolve(LOGS));
-            Retelling retelling = world instanceof ReplayableWorld replayable ? replayable.retelling() : traces;
+            Retelling retelling = world instanceof ReplayableWorld replayable
+                    ? replayable.retelling()
+                    : world instanceof Retelling own ? own : traces;
             var saved = SavedRun.of(world.name(), world.plan(), result);
             Path page = RunDirectory.write(saved, result, again(world), retelling, directory);
             err.println("report: " + page + ", with history.jsonl, schedule.txt and run.json beside it");
@@ -70,10 +81,6 @@ record RunReport(
                 traces.delete(); // they are large
             }
         }
-        if (!result.isGood()) {
-            sayHowToRepeat(world, result);
-        }
-        return outcome.exitCode();
     }
 
     /** After a search that found nothing to report, so that nobody takes an earlier violation for a new one. */
@@ -95,7 +102,7 @@ record RunReport(
     }
 
     /** The command line that repeats the run. */
-    private String again(World world) {
+    String again(World world) {
         TestSpec spec = world.plan().spec();
         return (schedule == null ? spec.commandLine(world.name()) : spec.commandLine(world.name(), schedule))
                 + processFlags;

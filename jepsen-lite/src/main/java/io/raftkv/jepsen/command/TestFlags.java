@@ -168,6 +168,22 @@ final class TestFlags {
         }
     }
 
+    /** A test of a described system, with what the flags say in place of its own values. */
+    TestSpec changed(TestSpec usual) {
+        TestSpec given = first(usual.program(), 0);
+        int servers = isGiven("--nodes") ? given.nodes() : usual.nodes();
+        return new TestSpec(
+                isGiven("--workload") ? workload : usual.workload(),
+                nemesis != null || schedule != null ? given.nemesis() : usual.nemesis(),
+                servers,
+                isGiven("--clients") ? Quantities.clients(clients, servers) : usual.clients() / usual.nodes() * servers,
+                isGiven("--rate") ? given.rate() : usual.rate(),
+                isGiven("--time") || isGiven("--time-limit") ? given.time() : usual.time(),
+                usual.seed(),
+                usual.conditions(),
+                usual.program());
+    }
+
     /** Under this name, the defaults for programs are Maelstrom's. */
     private boolean isCalledTest() {
         return spec.commandLine().getParseResult().originalArgs().stream()

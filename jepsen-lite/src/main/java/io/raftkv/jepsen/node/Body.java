@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.history.PlainJson;
 import java.util.HashMap;
 import java.util.List;
@@ -7,10 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of a message, as {@link PlainJson} reads them. A getter throws {@link IllegalArgumentException} with what it expected. */
-record Body(Map<?, ?> fields) {
+@Internal
+public record Body(Map<?, ?> fields) {
 
     /** Names and values in turns. */
-    static Body of(String type, @Nullable Object... fields) {
+    public static Body of(String type, @Nullable Object... fields) {
         var all = new HashMap<Object, @Nullable Object>();
         all.put("type", type);
         for (int i = 0; i < fields.length; i += 2) {
@@ -23,13 +25,13 @@ record Body(Map<?, ?> fields) {
         return of("error", "code", code, "text", text);
     }
 
-    Body with(String name, @Nullable Object value) {
+    public Body with(String name, @Nullable Object value) {
         var all = new HashMap<Object, @Nullable Object>(fields);
         all.put(name, value);
         return new Body(all);
     }
 
-    boolean is(String type) {
+    public boolean is(String type) {
         return type.equals(fields.get("type"));
     }
 
@@ -72,7 +74,7 @@ record Body(Map<?, ?> fields) {
         return type.cast(value);
     }
 
-    IllegalArgumentException wrong(String name, String expected) {
+    public IllegalArgumentException wrong(String name, String expected) {
         return new IllegalArgumentException("expected " + expected + " in \"" + name + "\", but "
                 + (fields.containsKey(name)
                         ? "found " + ProtocolViolation.quote(PlainJson.write(fields.get(name)))

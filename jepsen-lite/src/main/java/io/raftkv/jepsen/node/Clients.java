@@ -11,13 +11,11 @@ import io.raftkv.jepsen.run.Recorder;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.NotDoneException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -28,11 +26,6 @@ import org.jspecify.annotations.Nullable;
  * seed alone; it skips a turn while it waits.
  */
 final class Clients {
-
-    /** The errors that say that a request had no effect. */
-    private static final Set<Long> DEFINITE = Set.of(1L, 10L, 11L, 12L, 14L, 20L, 21L, 22L, 30L);
-
-    private static final long KEY_DOES_NOT_EXIST = 20;
 
     /** A request that has been sent. */
     private record Sent(Client client, NodeRequest request, long at, Consumer<EventType> then) {}
@@ -182,24 +175,8 @@ final class Clients {
     }
 
     private void accept(Sent sent, Body answer) {
-        String success = sent.request().body().text("type") + "_ok";
-        if (answer.is(success)) {
-            finish(sent, new Attempt.Answer(sent.request().result().apply(answer)), null);
-            return;
-        }
-        if (!answer.is("error")) {
-            throw answer.wrong("type", "\"" + success + "\" or \"error\"");
-        }
-        long code = answer.number("code");
-        String text = "error " + code
-                + (answer.fields().get("text") instanceof String t ? ": " + ProtocolViolation.quote(t) : "");
-        if (code == KEY_DOES_NOT_EXIST
-                && sent.request().body().fields().containsKey("key")
-                && success.equals("read_ok")) {
-            finish(sent, new Attempt.Answer(null), null);
-        } else {
-            finish(sent, null, DEFINITE.contains(code) ? new NotDoneException(text) : new IOException(text));
-        }
+        var reply = sent.request().replyOf(answer);
+        finish(sent, reply.answer(), reply.failure());
     }
 
     private void finish(Sent sent, Attempt.@Nullable Answer answer, @Nullable Exception failure) {

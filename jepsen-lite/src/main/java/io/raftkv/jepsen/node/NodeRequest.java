@@ -1,6 +1,11 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.common.Internal;
+import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Invocation;
+import io.raftkv.jepsen.workload.NotDoneException;
+import java.io.IOException;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param result reads the operation's result from a successful response; throws {@link IllegalArgumentException} if that is
  *     malformed
  */
-record NodeRequest(
+@Internal
+public record NodeRequest(
         String function,
         @Nullable String key,
         @Nullable Object value,
@@ -18,8 +24,39 @@ record NodeRequest(
         Function<Body, @Nullable Object> result)
         implements Invocation {
 
+    /** The errors that say that a request had no effect. */
+    private static final Set<Long> DEFINITE = Set.of(1L, 10L, 11L, 12L, 14L, 20L, 21L, 22L, 30L);
+
+    private static final long KEY_DOES_NOT_EXIST = 20;
+
+    /** What a response says; exactly one of the two is null. */
+    public record Reply(
+            Attempt.@Nullable Answer answer, @Nullable Exception failure) {}
+
     /** An operation whose response says only that it succeeded. */
-    static NodeRequest of(String function, @Nullable String key, @Nullable Object value, Body body) {
+    public static NodeRequest of(String function, @Nullable String key, @Nullable Object value, Body body) {
         return new NodeRequest(function, key, value, body, answer -> value);
+    }
+
+    /**
+     * Reads a response to this request.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
+    public Reply replyOf(Body response) {
+        String success = body.text("type") + "_ok";
+        if (response.is(success)) {
+            return new Reply(new Attempt.Answer(result.apply(response)), null);
+        }
+        if (!response.is("error")) {
+            throw response.wrong("type", "\"" + success + "\" or \"error\"");
+        }
+        long code = response.number("code");
+        if (code == KEY_DOES_NOT_EXIST && body.fields().containsKey("key") && success.equals("read_ok")) {
+            return new Reply(new Attempt.Answer(null), null);
+        }
+        String text = "error " + code
+                + (response.fields().get("text") instanceof String t ? ": " + ProtocolViolation.quote(t) : "");
+        return new Reply(null, DEFINITE.contains(code) ? new NotDoneException(text) : new IOException(text));
     }
 }

@@ -1,9 +1,7 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.jepsen.checker.Verdict;
-import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
-import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.UnsuitableEventException;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.report.MessageRow;
@@ -17,13 +15,11 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -52,9 +48,6 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     /** How the runtimes of Go, Rust, Java and JavaScript begin the report of a crash, which a long stack trace follows. */
     private static final Pattern CRASH =
             Pattern.compile("(panic: |fatal error: |thread .* panicked|Exception in thread|\\w*Error: ).*");
-
-    /** So many requests of one type do not all fail by chance, if most of another type succeed. */
-    private static final int ENOUGH_TRIES = 20;
 
     /** The tester's clock may lose one part in so many. */
     private static final int SLIP_SHARE = 5;
@@ -268,7 +261,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                         "the nodes sent each other %d messages, %.1f for each operation",
                         network.betweenServers(),
                         (double) network.betweenServers() / operations))));
-        findings.addFirst(new Finding("test", Examination.both(tested, everyKindServed(history))));
+        findings.addFirst(new Finding("test", Examination.both(tested, NodeWorkloads.everyKindServed(history))));
         if (program.availability() > 0) {
             findings.add(new Finding("availability", unlessTesterWasSlow(availability(history))));
         }
@@ -336,28 +329,6 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         return verdict instanceof Verdict.Invalid && wasSlow()
                 ? new Verdict.Unknown(verdict.explanation() + ", but " + slowness())
                 : verdict;
-    }
-
-    /** A program that refuses one kind of request altogether keeps every rule about it, but has not been tested. */
-    private static Verdict everyKindServed(History history) {
-        var byFunction = new TreeMap<String, List<Boolean>>();
-        for (Operation operation : history.operations()) {
-            var end = operation.completion();
-            byFunction
-                    .computeIfAbsent(operation.invocation().function(), none -> new ArrayList<>())
-                    .add(end != null && (end.type() == EventType.OK || LinKvChecker.isRefusal(end)));
-        }
-        boolean mostlyServesOne = byFunction.values().stream()
-                .anyMatch(served -> 2 * Collections.frequency(served, true) > served.size());
-        for (var kind : byFunction.entrySet()) {
-            if (mostlyServesOne
-                    && kind.getValue().size() >= ENOUGH_TRIES
-                    && !kind.getValue().contains(true)) {
-                return new Verdict.Unknown("none of " + kind.getValue().size() + " requests of the type "
-                        + kind.getKey() + " succeeded, so that type was not tested");
-            }
-        }
-        return new Verdict.Valid("every type of request succeeded");
     }
 
     private Verdict availability(History history) {

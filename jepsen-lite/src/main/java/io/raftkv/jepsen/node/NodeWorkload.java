@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.node;
 
+import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Checker;
 import io.raftkv.jepsen.checker.Verdict;
 import java.time.Duration;
@@ -9,7 +10,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** What the clients of programs ask, and how the answers are judged. An object is for one run. */
-interface NodeWorkload {
+@Internal
+public interface NodeWorkload {
 
     /**
      * A client's turn to make a request.
@@ -22,12 +24,22 @@ interface NodeWorkload {
 
     NodeRequest next(Turn turn);
 
+    /** The request of a client that only reads. Workloads in which a stale read proves nothing make their usual one. */
+    default NodeRequest nextOfReader(Turn turn) {
+        return next(turn);
+    }
+
     /** What a node is asked after all faults are healed. */
     List<NodeRequest> finalRequests(String node);
 
     /** What a node is asked after {@link #finalRequests}. Each request may depend on the answers before it. */
     default Iterator<NodeRequest> followUps() {
         return Collections.emptyIterator();
+    }
+
+    /** A request that shows whether a server serves, and that changes nothing which the checker judges. */
+    default NodeRequest probe() {
+        return finalRequests("").getFirst();
     }
 
     Checker checker();

@@ -7,16 +7,22 @@ import io.raftkv.jepsen.checker.CounterChecker;
 import io.raftkv.jepsen.checker.EchoChecker;
 import io.raftkv.jepsen.checker.EventualSetChecker;
 import io.raftkv.jepsen.checker.UniqueIdsChecker;
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.history.PlainJson;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /** The workloads for programs, with Maelstrom's names and messages. */
 @Internal
 public final class NodeWorkloads {
+
+    /** So many requests of one type do not all fail by chance, if most of another type succeed. */
+    private static final int ENOUGH_TRIES = 20;
 
     private record Entry(String name, String description, BiFunction<TestSpec, NodeProgram, NodeWorkload> maker) {}
 
@@ -58,8 +67,12 @@ public final class NodeWorkloads {
         return all;
     }
 
-    /** @throws IllegalArgumentException if there is no such workload */
-    static NodeWorkload create(TestSpec spec, NodeProgram program) {
+    /**
+     * The workload of a test.
+     *
+     * @throws IllegalArgumentException if there is none of this name
+     */
+    public static NodeWorkload create(TestSpec spec, NodeProgram program) {
         return ALL.stream()
                 .filter(entry -> entry.name().equals(spec.workload()))
                 .findFirst()
@@ -68,6 +81,28 @@ public final class NodeWorkloads {
                                 + String.join(", ", descriptions().keySet())))
                 .maker()
                 .apply(spec, program);
+    }
+
+    /** A program that refuses one kind of request altogether keeps every rule about it, but has not been tested. */
+    public static Verdict everyKindServed(History history) {
+        var byFunction = new TreeMap<String, List<Boolean>>();
+        for (Operation operation : history.operations()) {
+            var end = operation.completion();
+            byFunction
+                    .computeIfAbsent(operation.invocation().function(), none -> new ArrayList<>())
+                    .add(end != null && (end.type() == EventType.OK || LinKvChecker.isRefusal(end)));
+        }
+        boolean mostlyServesOne = byFunction.values().stream()
+                .anyMatch(served -> 2 * Collections.frequency(served, true) > served.size());
+        for (var kind : byFunction.entrySet()) {
+            if (mostlyServesOne
+                    && kind.getValue().size() >= ENOUGH_TRIES
+                    && !kind.getValue().contains(true)) {
+                return new Verdict.Unknown("none of " + kind.getValue().size() + " requests of the type "
+                        + kind.getKey() + " succeeded, so that type was not tested");
+            }
+        }
+        return new Verdict.Valid("every type of request succeeded");
     }
 
     private static final class Echo implements NodeWorkload {
@@ -222,6 +257,11 @@ public final class NodeWorkloads {
                             "cas", "" + key, List.of(from, to), Body.of("cas", "key", key, "from", from, "to", to));
         }
 
+        @Override
+        public NodeRequest nextOfReader(Turn turn) {
+            return read(keys.toRead(turn));
+        }
+
         private static NodeRequest read(long key) {
             return new NodeRequest(
                     "read", "" + key, null, Body.of("read", "key", key), answer -> answer.value("value"));
@@ -230,6 +270,11 @@ public final class NodeWorkloads {
         @Override
         public List<NodeRequest> finalRequests(String node) {
             return keys.latest().stream().map(Registers::read).toList();
+        }
+
+        @Override
+        public NodeRequest probe() {
+            return read(0);
         }
 
         @Override
@@ -296,6 +341,11 @@ public final class NodeWorkloads {
             return keys.latest().stream()
                     .map(key -> request(List.of(read(key))))
                     .toList();
+        }
+
+        @Override
+        public NodeRequest probe() {
+            return request(List.of(read(0)));
         }
 
         @Override

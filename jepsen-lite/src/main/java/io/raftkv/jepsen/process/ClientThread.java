@@ -65,16 +65,23 @@ final class ClientThread {
 
     /** Performs one operation after the other until it is stopped, {@code rate} in a second or as many as possible. */
     void keepAsking(double rate) {
+        pace(rate, random, () -> isStopped, () -> {
+            var unused = attempt(nextOfWorkload());
+        });
+    }
+
+    /** The same for any kind of operation. */
+    static void pace(double rate, RandomGenerator random, BooleanSupplier isStopped, Runnable operation) {
         long next = System.nanoTime();
-        while (!isStopped) {
+        while (!isStopped.getAsBoolean()) {
             next += (long) (random.nextDouble() * 2 * NANOS_PER_SECOND / rate);
             long pause = next - System.nanoTime();
             if (pause > 0) {
-                LockSupport.parkNanos(this, pause);
+                LockSupport.parkNanos(pause);
             } else {
                 next = System.nanoTime();
             }
-            var unused = attempt(nextOfWorkload());
+            operation.run();
         }
     }
 

@@ -3,94 +3,102 @@ package io.raftkv.jepsen.process;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Link;
 import io.raftkv.raft.sim.LinkConditions;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each server its own Linux network namespace, all connected to one bridge. A packet filter cuts a link at its
- * end, so everything sent over it is lost, including TCP acknowledgements. This works with any program and needs root.
+ * end, so everything sent over it is lost, including TCP acknowledgements. This works with any program. Clients have the
+ * address of the bridge, and reach all servers.
  */
 final class NamespaceNetwork implements ProcessNetwork {
+    /** These addresses exist only within the namespaces, so all runs can have the same. */
+    private static final String PREFIX = "10.213.0.";
 
-    private static final String TABLE = "jepsen";
-    private static final int TESTER = 254;
+    private static final String FILTER = """
+            table inet jepsen {
+                counter dropped {}
+                chain input { type filter hook input priority 0; policy accept; }
+            }
+            """;
+    private static final Pattern PACKETS = Pattern.compile("packets (\\d+)");
 
-    /** The only addresses used: private ones, which the run itself creates. */
-    private final String prefix;
-
-    private final String bridge;
     private final List<ServerLocation> servers;
-
-    private NamespaceNetwork(List<ServerLocation> servers, long number) {
-        this.servers = servers;
-        this.prefix = "10.213." + number % 250 + ".";
-        this.bridge = "jl" + number % 100_000;
-    }
+    private final TempDirectory temp;
+    private final Namespaces namespaces;
+    private final String ip = Namespaces.tool("ip");
+    private final String nft = Namespaces.tool("nft");
+    private final Map<ServerLocation, List<String>> unheard = new HashMap<>();
+    private @Nullable Tunnel tunnel;
+    private long dropped;
 
     /**
      * Creates the namespaces. The temporary directory removes them at its end.
      *
-     * @throws HarnessException if this is not root on Linux, or a tool is missing
+     * @throws HarnessException if that is impossible; the message says what is missing
      */
-    static NamespaceNetwork create(List<ServerLocation> servers, TempDirectory temp) {
-        requireRoot();
-        var network = new NamespaceNetwork(servers, ProcessHandle.current().pid());
-        Shell.run("ip", "link", "add", network.bridge, "type", "bridge");
-        temp.atEnd(() -> Shell.run("ip", "link", "delete", network.bridge));
-        Shell.run("ip", "address", "add", network.prefix + TESTER + "/24", "dev", network.bridge);
-        Shell.run("ip", "link", "set", network.bridge, "up");
-        servers.forEach(server -> network.add(server, temp));
-        return network;
-    }
-
-    private static void requireRoot() {
-        if (!Shell.isRoot()) {
-            throw new HarnessException("--network namespaces needs root: run it as root, or use --network proxy");
-        }
-        for (String tool : List.of("ip", "nft")) {
-            if (!Shell.knows(tool)) {
-                throw new HarnessException("--network namespaces needs the program " + tool + ": install "
-                        + (tool.equals("ip") ? "iproute2" : "nftables") + ", or use --network proxy");
+    NamespaceNetwork(List<ServerLocation> servers, TempDirectory temp) {
+        this.servers = servers;
+        this.temp = temp;
+        this.namespaces = Namespaces.open(temp);
+        configure(
+                null,
+                "link add bridge0 type bridge",
+                "address add " + PREFIX + "254/24 dev bridge0",
+                "link set bridge0 up");
+        try {
+            for (ServerLocation server : servers) {
+                add(server);
             }
+            nameHosts();
+        } catch (IOException e) {
+            throw new HarnessException("cannot write to " + temp.path() + ": " + e, e);
         }
     }
 
-    private void add(ServerLocation server, TempDirectory temp) {
-        String name = namespace(server);
-        String outside = bridge + "v" + server.id();
-        Shell.run("ip", "netns", "add", name);
-        temp.atEnd(() -> Shell.run("ip", "netns", "delete", name));
-        Shell.run("ip", "link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", name);
-        Shell.run("ip", "link", "set", outside, "master", bridge, "up");
-        inside(server, "ip", "address", "add", host(server) + "/24", "dev", "eth0");
-        inside(server, "ip", "link", "set", "lo", "up");
-        inside(server, "ip", "link", "set", "eth0", "up");
+    private void add(ServerLocation server) throws IOException {
+        Path file = Files.createFile(namespace(server));
+        String outside = "to-" + server.name();
+        namespaces.administer(null, "", "unshare", "--net=" + file, "true");
+        namespaces.administer(
+                null, "", ip, "link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", file.toString());
+        configure(null, "link set " + outside + " master bridge0 up");
+        configure(file, "address add " + host(server) + "/24 dev eth0", "link set eth0 up");
+        namespaces.administer(file, FILTER, nft, "-f", "-");
     }
 
-    private void inside(ServerLocation server, String... command) {
-        Shell.runWith("", commandInNamespace(server, command));
+    private void configure(@Nullable Path namespace, String... commands) {
+        namespaces.administer(namespace, "link set lo up\n" + String.join("\n", commands) + "\n", ip, "-batch", "-");
     }
 
-    private List<String> commandInNamespace(ServerLocation server, String... command) {
-        var all = new ArrayList<>(commandPrefix(server));
-        all.addAll(List.of(command));
-        return all;
+    /** No name server can be reached, and many servers look up the name of their machine. */
+    private void nameHosts() throws IOException {
+        var lines = new ArrayList<>(List.of(ServerLocation.LOOPBACK + " localhost "
+                + Shell.run("uname", "-n").strip()));
+        servers.forEach(server -> lines.add(host(server) + " " + server.name()));
+        Path hosts = Files.write(temp.path().resolve("hosts"), lines);
+        if (Files.exists(Path.of("/etc/hosts"))) {
+            namespaces.administer(null, "", "mount", "--bind", hosts.toString(), "/etc/hosts");
+        }
     }
 
-    private String hostOf(long id) {
-        return prefix + id;
-    }
-
-    private String namespace(ServerLocation server) {
-        return bridge + "-" + server.name();
+    private Path namespace(ServerLocation server) {
+        return temp.path().resolve(server.name() + ".net");
     }
 
     @Override
     public String host(ServerLocation server) {
-        return hostOf(server.id());
+        return PREFIX + server.id();
     }
 
     @Override
@@ -98,43 +106,58 @@ final class NamespaceNetwork implements ProcessNetwork {
         return "http://" + host(server) + ":" + server.peerPort();
     }
 
-    /** All clients use the tester's own address. */
+    @Override
+    public InetSocketAddress between(ServerLocation from, ServerLocation to, int port) {
+        return new InetSocketAddress(host(to), port);
+    }
+
+    /** All clients use the same address. */
     @Override
     public InetSocketAddress clientAddress(int client, ServerLocation server) {
         return testerAddress(server);
     }
 
     @Override
-    public InetSocketAddress testerAddress(ServerLocation server) {
-        return new InetSocketAddress(host(server), server.clientPort());
+    public synchronized InetSocketAddress testerAddress(ServerLocation server, int port) {
+        if (tunnel == null) {
+            tunnel = new Tunnel(namespaces, temp);
+        }
+        return tunnel.to(new InetSocketAddress(host(server), port));
     }
 
     @Override
-    public List<String> commandPrefix(ServerLocation server) {
-        return List.of("ip", "netns", "exec", namespace(server));
+    public Launch at(@Nullable ServerLocation server, Launch launch) {
+        return namespaces.inside(server == null ? null : namespace(server), launch);
     }
 
     @Override
     public void cut(Set<Link> links) {
         for (ServerLocation server : servers) {
-            var unheard = links.stream()
+            var senders = links.stream()
                     .filter(link -> link.to() == server.id())
-                    .map(link -> hostOf(link.from()))
+                    .map(link -> PREFIX + link.from())
+                    .sorted()
                     .toList();
-            String rule = unheard.isEmpty() ? "" : "ip saddr { " + String.join(", ", unheard) + " } drop";
-            // The table is created before it is deleted, because deleting a missing table is an error.
-            Shell.runWith("""
-                    table inet %1$s {
-                    }
-                    delete table inet %1$s
-                    table inet %1$s {
-                        chain input {
-                            type filter hook input priority 0; policy accept;
-                            %2$s
-                        }
-                    }
-                    """.formatted(TABLE, rule), commandInNamespace(server, "nft", "-f", "-"));
+            if (!senders.equals(unheard.getOrDefault(server, List.of()))) {
+                String rule = senders.isEmpty()
+                        ? ""
+                        : "add rule inet jepsen input ip saddr { " + String.join(", ", senders)
+                                + " } counter name dropped drop\n";
+                namespaces.administer(namespace(server), "flush chain inet jepsen input\n" + rule, nft, "-f", "-");
+                unheard.put(server, senders);
+            }
         }
+    }
+
+    @Override
+    public boolean hasBlocked() {
+        long before = dropped;
+        dropped = 0;
+        for (ServerLocation server : unheard.keySet()) {
+            var count = PACKETS.matcher(namespaces.administer(namespace(server), "", nft, "list", "counters"));
+            dropped += count.find() ? Long.parseLong(count.group(1)) : 0;
+        }
+        return dropped > before;
     }
 
     @Override

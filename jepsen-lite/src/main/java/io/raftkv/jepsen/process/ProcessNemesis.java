@@ -2,6 +2,7 @@ package io.raftkv.jepsen.process;
 
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.run.ActiveFaults;
+import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
 import java.time.Duration;
@@ -23,12 +24,10 @@ final class ProcessNemesis {
     private static final String ONLY_SIMULATED = "real disks cannot do this on demand: use --world sim";
     private static final long STANDS_STILL = -1_000_000;
 
-    private final RealServers servers;
+    private final ServerProcesses servers;
     private final ProcessNetwork network;
     private final ClockControl clocks;
-    private final SmallDisks disks;
-    private final MembershipFaults members;
-    private final ProcessServiceFaults service;
+    private final OwnFaults own;
     private final ScheduledExecutorService executor;
     private final Consumer<RuntimeException> onFailure;
     private final ActiveFaults active;
@@ -36,20 +35,16 @@ final class ProcessNemesis {
     private final Map<Long, ScheduledFuture<?>> strobing = new HashMap<>();
 
     ProcessNemesis(
-            RealServers servers,
+            ServerProcesses servers,
             ProcessNetwork network,
             ClockControl clocks,
-            SmallDisks disks,
-            MembershipFaults members,
-            ProcessServiceFaults service,
+            OwnFaults own,
             ScheduledExecutorService executor,
             Consumer<RuntimeException> onFailure) {
         this.servers = servers;
         this.network = network;
         this.clocks = clocks;
-        this.disks = disks;
-        this.members = members;
-        this.service = service;
+        this.own = own;
         this.executor = executor;
         this.onFailure = onFailure;
         this.active = new ActiveFaults(servers, System::nanoTime);
@@ -57,24 +52,12 @@ final class ProcessNemesis {
 
     /** The reason why a fault is impossible with these processes; empty if it is possible. */
     String objection(Fault fault) {
-        if (fault instanceof Fault.OfKeyspaces) {
-            return "faults of keyspaces need --world sim";
+        String objection = own.objection(fault);
+        if (!objection.isEmpty()) {
+            return objection;
         }
-        return servers.areOurs() ? objectionForOwnProcesses(fault) : objectionForForeignServers(fault);
-    }
-
-    /** Servers that the tester has not started, and that may run elsewhere, get only faults that a client can cause. */
-    private static String objectionForForeignServers(Fault fault) {
         return switch (fault) {
-            case Fault.OfService ofService -> "";
-            case Fault.TransferLeadership transfer -> "";
-            default ->
-                "servers that are already running get no such faults: use --command, so that the tester starts them";
-        };
-    }
-
-    private String objectionForOwnProcesses(Fault fault) {
-        return switch (fault) {
+            case Fault.OfKeyspaces any -> "faults of keyspaces need --world sim";
             case Fault.PowerLoss loss -> "a killed process loses none of its writes: use kill, or --world sim";
             case Fault.Links(var conditions) -> network.objection(conditions);
             case Fault.OneLink(var link, var conditions) -> network.objection(conditions);
@@ -83,15 +66,12 @@ final class ProcessNemesis {
             case Fault.ClockFreeze freeze -> clocks.objection();
             case Fault.ClockStrobe strobe -> clocks.objection();
             case Fault.DiskSlow slow -> ONLY_SIMULATED;
-            case Fault.DiskFull full -> SmallDisks.objection(servers.program());
             case Fault.DiskError error -> ONLY_SIMULATED;
             case Fault.DiskErrorOnce error -> ONLY_SIMULATED;
             case Fault.DiskLie lie -> ONLY_SIMULATED;
-            case Fault.DiskCorrupt corrupt -> members.objectionToForeigners();
             case Fault.TornWrite torn -> ONLY_SIMULATED;
             case Fault.SnapshotNow now -> "real servers decide themselves when to create snapshots: use --world sim";
             case Fault.ClientLinks links -> network.objectionToClientFaults();
-            case Fault.Members(var change) -> members.objection(change);
             case Fault.Partition partition -> network.objectionToCuts();
             case Fault.Flapping flaps -> network.objectionToCuts();
             default -> "";
@@ -127,15 +107,7 @@ final class ProcessNemesis {
             case Fault.ClockStrobe(var target, var by, var every) ->
                 each(target, id -> done(() -> strobe(id, by, every)));
             case Fault.HealClock(var target) -> healClocks(target);
-            case Fault.Members(var change) -> members.change(change);
-            case Fault.TransferLeadership(var to) -> members.transfer(to);
-            case Fault.DiskCorrupt(var target, var path) -> each(target, id -> servers.damage(id, path));
-            case Fault.Rebuild(var target) -> each(target, id -> done(() -> servers.restart(id)));
-            case Fault.OfService ofService -> service.inject(ofService, onLateHit);
-            case Fault.DiskFull(var target, var room) ->
-                each(target, id -> done(() -> disks.fill(servers.place(id), room)));
-            case Fault.HealDisk(var target) -> each(target, id -> done(() -> disks.heal(servers.place(id))));
-            default -> throw new IllegalStateException("objected to: " + fault.text());
+            default -> own.inject(fault, onLateHit);
         };
     }
 
@@ -144,14 +116,15 @@ final class ProcessNemesis {
      * concerns no clock.
      */
     List<String> clocksAfter(Fault fault) {
-        boolean isOfClocks = switch (fault) {
-            case Fault.ClockDrift drift -> true;
-            case Fault.ClockJump jump -> true;
-            case Fault.ClockFreeze freeze -> true;
-            case Fault.ClockStrobe strobe -> true;
-            case Fault.HealClock heal -> true;
-            default -> false;
-        };
+        boolean isOfClocks =
+                switch (fault) {
+                    case Fault.ClockDrift drift -> true;
+                    case Fault.ClockJump jump -> true;
+                    case Fault.ClockFreeze freeze -> true;
+                    case Fault.ClockStrobe strobe -> true;
+                    case Fault.HealClock heal -> true;
+                    default -> false;
+                };
         return !isOfClocks
                 ? List.of()
                 : servers.ids().stream()
@@ -165,8 +138,7 @@ final class ProcessNemesis {
         active.clear();
         updateLinks();
         updateClientLinks();
-        disks.healAll();
-        service.healAll();
+        own.healAll();
         for (long id : servers.ids()) {
             servers.resume(id);
         }
@@ -175,6 +147,11 @@ final class ProcessNemesis {
     }
 
     private boolean each(Target target, LongPredicate what) {
+        return each(servers, target, what);
+    }
+
+    /** Does something to each server of a target, and returns whether that has hit any. */
+    static boolean each(Cluster servers, Target target, LongPredicate what) {
         boolean isHit = false;
         for (long id : target.in(servers)) {
             isHit |= what.test(id);
@@ -182,7 +159,8 @@ final class ProcessNemesis {
         return isHit;
     }
 
-    private static boolean done(Runnable what) {
+    /** Does something that always hits. */
+    static boolean done(Runnable what) {
         what.run();
         return true;
     }

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The connections between servers and clients, and their faults. For one thread at a time. */
 interface ProcessNetwork extends AutoCloseable {
@@ -20,12 +21,20 @@ interface ProcessNetwork extends AutoCloseable {
     /** The address at which a client reaches a server. Clients are numbered from 0. */
     InetSocketAddress clientAddress(int client, ServerLocation server);
 
-    /** The address at which the tester itself reaches a server, whatever faults are in force. */
-    InetSocketAddress testerAddress(ServerLocation server);
+    /** The address at which the tester itself reaches a port of a server, whatever faults are in force. */
+    InetSocketAddress testerAddress(ServerLocation server, int port);
 
-    /** Words before the command that starts a server; may be empty. */
-    default List<String> commandPrefix(ServerLocation server) {
-        return List.of();
+    /** The same for the port of etcd's API. */
+    default InetSocketAddress testerAddress(ServerLocation server) {
+        return testerAddress(server, server.clientPort());
+    }
+
+    /** The address at which one server must reach a port of another one, so that the faults of their link apply. */
+    InetSocketAddress between(ServerLocation from, ServerLocation to, int port);
+
+    /** The same launch on the machine of a server; with null, where clients are. Any thread may call this. */
+    default Launch at(@Nullable ServerLocation server, Launch launch) {
+        return launch;
     }
 
     /** JVM flags with which a server finds the others; may be empty. */
@@ -35,6 +44,9 @@ interface ProcessNetwork extends AutoCloseable {
 
     /** Cuts exactly these links and restores all others. */
     void cut(Set<Link> links);
+
+    /** Whether cuts have stopped any traffic since the last call. Must be asked before they are healed. */
+    boolean hasBlocked();
 
     /** Gives each link between servers its conditions. */
     void setConditions(Function<Link, LinkConditions> conditions);

@@ -21,7 +21,7 @@ public record ProcessOptions(
     public enum NetworkKind {
         /** With a proxy on each link. */
         PROXY,
-        /** With Linux packet filters, each server in its own network namespace. Only for root. */
+        /** With Linux packet filters, each server in its own network namespace. */
         NAMESPACES
     }
 

@@ -36,10 +36,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -47,7 +44,6 @@ import java.util.stream.Stream;
 /** One run with servers as processes, in real time. */
 final class ProcessRun implements World {
 
-    private static final Duration TIME_TO_SPEAK = Duration.ofSeconds(10);
     private static final Duration BETWEEN_FINAL_READS = Duration.ofMillis(100);
 
     /** The most servers that can join in addition to those at the start. */
@@ -64,8 +60,8 @@ final class ProcessRun implements World {
     private final ProcessNemesis nemesis;
     private final ProcessRecovery recovery;
     private final MomentPoller moments;
-    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("nemesis").daemon().factory());
+    private final RunTimer timer = new RunTimer();
+    private final ScheduledExecutorService executor = timer.executor();
     private final HttpClient http = HttpClient.newHttpClient();
     private final Workload workload;
     private final Recorder recorder;
@@ -73,7 +69,6 @@ final class ProcessRun implements World {
     private final List<Thread> threads = new ArrayList<>();
     private final Set<String> struck = ConcurrentHashMap.newKeySet();
     private final Queue<Step> missedMoments = new ConcurrentLinkedQueue<>();
-    private final Queue<String> failedInjections = new ConcurrentLinkedQueue<>();
     private final long begun;
 
     private ProcessRun(
@@ -102,11 +97,9 @@ final class ProcessRun implements World {
                 servers,
                 network,
                 clocks,
-                disks,
-                new MembershipFaults(servers, network, options.program()),
-                service,
+                new EtcdFaults(servers, disks, new MembershipFaults(servers, network, options.program()), service),
                 executor,
-                broken -> failedInjections.add("a fault failed after its injection: " + broken.getMessage()));
+                timer::failedLater);
         this.recovery = new ProcessRecovery(servers);
         this.moments = momentsOf(places);
         temp.atEnd(moments::close);
@@ -162,7 +155,7 @@ final class ProcessRun implements World {
     private ProcessNetwork networkOf(ProcessOptions options) {
         return switch (options.network()) {
             case PROXY -> new ProxyNetwork(options.program(), places, temp.path());
-            case NAMESPACES -> NamespaceNetwork.create(places, temp);
+            case NAMESPACES -> new NamespaceNetwork(places, temp);
         };
     }
 
@@ -178,7 +171,7 @@ final class ProcessRun implements World {
                 places.stream()
                         .map(place -> new StatusProbe(network.testerAddress(place), http))
                         .toList(),
-                broken -> failedInjections.add("a fault could not wait for its moment: " + broken));
+                broken -> timer.failed("a fault could not wait for its moment: " + broken));
     }
 
     private SmallDisks disksOf(Program program) {
@@ -235,9 +228,7 @@ final class ProcessRun implements World {
 
     @Override
     public void runClientsAndFaults() {
-        for (Step step : schedule.steps()) {
-            var unused = executor.schedule(() -> injectInTime(step), step.at().toNanos(), TimeUnit.NANOSECONDS);
-        }
+        timer.start(schedule, this::injectInTime);
         for (int number = 0; number < spec.clients(); number++) {
             var client = client(number, places);
             clients.add(client);
@@ -247,18 +238,21 @@ final class ProcessRun implements World {
                     .daemon()
                     .start(() -> client.keepAsking(spec.rate() / (double) spec.clients())));
         }
-        letTimePass();
+        RunTimer.letPass(
+                spec.time(),
+                () -> clients.stream().mapToLong(ClientThread::began).sum(),
+                progress);
     }
 
     @Override
     public void heal() {
         moments.close();
-        onNemesisThread(() -> {
+        timer.await(() -> {
             nemesis.healAll();
             recorder.healed();
         });
         clients.forEach(ClientThread::stop);
-        threads.forEach(ProcessRun::join);
+        threads.forEach(RunTimer::join);
     }
 
     @Override
@@ -354,14 +348,7 @@ final class ProcessRun implements World {
     }
 
     private void inject(Step step) {
-        try {
-            recorder.fault(step);
-            nemesis.inject(step, struck::add);
-            nemesis.clocksAfter(step.fault()).forEach(reading -> recorder.observed("clock", reading));
-        } catch (RuntimeException broken) {
-            failedInjections.add(
-                    "the fault '" + step.fault().text() + "' could not be injected: " + broken.getMessage());
-        }
+        timer.inject(step, nemesis, recorder, struck::add);
     }
 
     private ClientThread client(int number, List<ServerLocation> asked) {
@@ -395,51 +382,12 @@ final class ProcessRun implements World {
         return channel;
     }
 
-    private void letTimePass() {
-        long end = System.nanoTime() + spec.time().toNanos();
-        long speak = System.nanoTime();
-        for (long now = speak; now < end; now = System.nanoTime()) {
-            if (now >= speak) {
-                progress.accept("%d s of %d s, %d operations"
-                        .formatted(
-                                spec.time().toSeconds() - TimeUnit.NANOSECONDS.toSeconds(end - now),
-                                spec.time().toSeconds(),
-                                clients.stream().mapToLong(ClientThread::began).sum()));
-                speak += TIME_TO_SPEAK.toNanos();
-            }
-            ProcessRecovery.pause(Duration.ofNanos(Math.min(end, speak) - now));
-        }
-    }
-
-    private void onNemesisThread(Runnable what) {
-        try {
-            executor.submit(what).get();
-        } catch (ExecutionException failed) {
-            throw new HarnessException("cannot heal everything: " + failed.getCause(), failed);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new HarnessException("interrupted", interrupted);
-        }
-    }
-
-    private static void join(Thread thread) {
-        try {
-            thread.join();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new HarnessException("interrupted", interrupted);
-        }
-    }
-
     private Verdict injection() {
-        if (!failedInjections.isEmpty()) {
-            return new Verdict.Unknown(String.join("\n", failedInjections));
-        }
         long waiting = schedule.steps().stream()
                 .filter(step -> step.moment() != Moment.AT_ONCE)
                 .count();
         String missed = missedMoments.size() + " of " + waiting + " faults that waited for a moment started without it";
-        return new Verdict.Valid("every fault could be injected" + (waiting == 0 ? "" : "; " + missed));
+        return timer.verdict("every fault could be injected" + (waiting == 0 ? "" : "; " + missed));
     }
 
     private Verdict unexpectedExits() {

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
@@ -33,16 +34,29 @@ final class ProxyNetwork implements ProcessNetwork {
     private final Proxy proxy = new Proxy();
     private final Path directory;
     private final List<ServerLocation> servers;
-    private final Program program;
-    private final Map<Link, Wire> wires = new HashMap<>();
+    private final boolean hasHostsFiles;
+    private final boolean isBetweenServers;
+    private final Map<Link, Wire> wires = new ConcurrentHashMap<>();
     private final Map<Link, InetSocketAddress> ofClients = new HashMap<>();
+
+    /** By the server that connects, and the port that it wants. */
+    private final Map<List<Long>, InetSocketAddress> ofPeers = new HashMap<>();
+
+    /** Creates a network for servers that are told the addresses {@linkplain #between between} them. */
+    ProxyNetwork(List<ServerLocation> servers, Path directory) {
+        this.servers = servers;
+        this.directory = directory;
+        this.hasHostsFiles = false;
+        this.isBetweenServers = true;
+    }
 
     /** Creates the network between these servers, with its files in {@code directory}. */
     ProxyNetwork(Program program, List<ServerLocation> servers, Path directory) {
-        this.program = program;
+        this.hasHostsFiles = program instanceof Program.RaftKv; // only a JVM accepts its own hosts file
+        this.isBetweenServers = hasHostsFiles;
         this.servers = servers;
         this.directory = directory;
-        if (!isBetweenServers()) {
+        if (!hasHostsFiles) {
             return;
         }
         requireManyLoopbackAddresses();
@@ -118,11 +132,6 @@ final class ProxyNetwork implements ProcessNetwork {
         return wires.computeIfAbsent(link, absent -> new Wire());
     }
 
-    /** Only a JVM accepts its own hosts file. */
-    private boolean isBetweenServers() {
-        return program instanceof Program.RaftKv;
-    }
-
     @Override
     public String host(ServerLocation server) {
         return ServerLocation.LOOPBACK;
@@ -130,7 +139,7 @@ final class ProxyNetwork implements ProcessNetwork {
 
     @Override
     public String peerUrl(ServerLocation server) {
-        return "http://" + (isBetweenServers() ? server.name() : ServerLocation.LOOPBACK) + ":" + server.peerPort();
+        return "http://" + (hasHostsFiles ? server.name() : ServerLocation.LOOPBACK) + ":" + server.peerPort();
     }
 
     @Override
@@ -145,8 +154,19 @@ final class ProxyNetwork implements ProcessNetwork {
     }
 
     @Override
-    public InetSocketAddress testerAddress(ServerLocation server) {
-        return new InetSocketAddress(address(server.host()), server.clientPort());
+    public InetSocketAddress testerAddress(ServerLocation server, int port) {
+        return new InetSocketAddress(address(server.host()), port);
+    }
+
+    @Override
+    public synchronized InetSocketAddress between(ServerLocation from, ServerLocation to, int port) {
+        return ofPeers.computeIfAbsent(
+                List.of(from.id(), (long) port),
+                absent -> open(
+                        new InetSocketAddress(address(ServerLocation.LOOPBACK), 0),
+                        testerAddress(to, port),
+                        wire(new Link(from.id(), to.id())),
+                        wire(new Link(to.id(), from.id()))));
     }
 
     @Override
@@ -174,6 +194,11 @@ final class ProxyNetwork implements ProcessNetwork {
                 wire.mend();
             }
         });
+    }
+
+    @Override
+    public boolean hasBlocked() {
+        return wires.values().stream().anyMatch(wire -> wire.isCut() && wire.isUsed());
     }
 
     @Override
@@ -217,9 +242,9 @@ final class ProxyNetwork implements ProcessNetwork {
 
     @Override
     public String objectionToCuts() {
-        return isBetweenServers()
+        return isBetweenServers
                 ? ""
-                : "the proxy works only between servers of this project: use --network namespaces, as root on Linux";
+                : "the proxy works only between servers of this project: use --network namespaces, on Linux";
     }
 
     /** Delays that begin at 0 are meant to make messages overtake each other. */

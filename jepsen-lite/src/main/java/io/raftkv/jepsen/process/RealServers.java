@@ -6,9 +6,9 @@ import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
-import io.raftkv.raft.sim.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The servers of one cluster as processes: starts and stops them, and asks them for their state. The nemesis and the
  * supervisor use it one after the other; any thread may call {@link #incarnation}.
  */
-final class RealServers implements Cluster, AutoCloseable {
+final class RealServers implements ServerProcesses, AutoCloseable {
 
     private static final int REFUSED_TO_START = 2;
     private static final int REMOVED = 4;
@@ -138,7 +138,8 @@ final class RealServers implements Cluster, AutoCloseable {
     }
 
     /** The place of a server that {@linkplain #exists exists}. */
-    ServerLocation place(long id) {
+    @Override
+    public ServerLocation place(long id) {
         return Objects.requireNonNull(places.get(id));
     }
 
@@ -161,7 +162,8 @@ final class RealServers implements Cluster, AutoCloseable {
     }
 
     /** Starts a server that does not run, with its own data or, if it has refused that, rebuilt from its peers. */
-    void restart(long id) {
+    @Override
+    public void restart(long id) {
         if (!wanted.contains(id) || isRunning(id)) {
             return;
         }
@@ -257,7 +259,7 @@ final class RealServers implements Cluster, AutoCloseable {
     }
 
     private void start(ServerLocation place, List<String> membership) {
-        var command = new ArrayList<>(network.commandPrefix(place));
+        var command = new ArrayList<String>();
         var jvmFlags = new ArrayList<>(network.jvmFlags(place));
         jvmFlags.add(nativeDirectoryOf(place));
         command.addAll(options.program().command(jvmFlags));
@@ -274,7 +276,8 @@ final class RealServers implements Cluster, AutoCloseable {
         }
         place.createDirectory();
         incarnations.merge(place.id(), 1, Integer::sum);
-        running.put(place.id(), TestedProcess.start(command, clocks.environment(place), place.log()));
+        var launch = network.at(place, Launch.of(command, clocks.environment(place)));
+        running.put(place.id(), TestedProcess.start(launch, place.log()));
         clocks.started(place);
     }
 
@@ -284,7 +287,8 @@ final class RealServers implements Cluster, AutoCloseable {
     }
 
     /** Kills a server and returns whether it was running. */
-    boolean kill(long id) {
+    @Override
+    public boolean kill(long id) {
         recordExits();
         var process = running.remove(id);
         paused.remove(id);
@@ -295,7 +299,8 @@ final class RealServers implements Cluster, AutoCloseable {
         return true;
     }
 
-    boolean pause(long id) {
+    @Override
+    public boolean pause(long id) {
         if (!isRunning(id)) {
             return false;
         }
@@ -303,7 +308,8 @@ final class RealServers implements Cluster, AutoCloseable {
         return paused.add(id);
     }
 
-    void resume(long id) {
+    @Override
+    public void resume(long id) {
         if (paused.remove(id) && isRunning(id)) {
             process(id).resume();
         }
@@ -350,8 +356,12 @@ final class RealServers implements Cluster, AutoCloseable {
     }
 
     static String lastLine(ServerLocation place) {
+        return lastLine(place.log());
+    }
+
+    static String lastLine(Path log) {
         try {
-            var lines = Files.readAllLines(place.log());
+            var lines = Files.readAllLines(log);
             return lines.isEmpty() ? "nothing" : lines.getLast();
         } catch (IOException unreadable) {
             return "unknown";

@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs commands of the operating system and waits for them. */
 final class Shell {
@@ -42,8 +44,15 @@ final class Shell {
 
     /** Whether a program is on the path. */
     static boolean knows(String program) {
-        return List.of(System.getenv().getOrDefault("PATH", "").split(":")).stream()
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+        return find(program, "").isPresent();
+    }
+
+    /** A program on the path, or else in other directories, which are separated by colons. */
+    static Optional<Path> find(String program, String otherDirectories) {
+        return Stream.of((System.getenv().getOrDefault("PATH", "") + ":" + otherDirectories).split(":"))
+                .map(directory -> Path.of(directory, program))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
     }
 
     static boolean isRoot() {

@@ -1,15 +1,27 @@
 package io.raftkv.jepsen.process;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The process of a server, running or ended. */
-record TestedProcess(Process process) {
-
+/**
+ * The process of a server or a client, running or ended. Signals reach all processes that it has started.
+ *
+ * @param isWrapped see {@link Launch}
+ */
+record TestedProcess(Process process, boolean isWrapped) {
     private static final int SECONDS_TO_END = 10;
+    private static final long BETWEEN_LOOKS_NANOS = 2_000_000;
+
+    /** An orphan that nobody reaps counts as alive for ever, although it holds nothing. */
+    private static final long ORPHAN_PATIENCE_NANOS = 2_000_000_000L;
 
     /**
      * Starts the process without waiting for it.
@@ -17,20 +29,22 @@ record TestedProcess(Process process) {
      * @param log file to which its output is appended
      */
     static TestedProcess start(List<String> command, Map<String, String> environment, Path log) {
-        var builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment()
-                .keySet()
-                .removeIf(name -> name.startsWith("RAFTKV_")
-                        || name.startsWith("ETCD_")
-                        || name.equals("JAVA_TOOL_OPTIONS")
-                        || name.equals("JDK_JAVA_OPTIONS"));
-        builder.environment().putAll(environment);
+        return start(Launch.of(command, environment), log);
+    }
+
+    static TestedProcess start(Launch launch, Path log) {
+        return start(
+                launch,
+                builder -> builder.redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
+    }
+
+    /** The same with other places for the output. */
+    static TestedProcess start(Launch launch, UnaryOperator<ProcessBuilder> redirect) {
         try {
-            return new TestedProcess(builder.start());
+            return new TestedProcess(redirect.apply(launch.builder()).start(), launch.isWrapped());
         } catch (IOException e) {
-            throw new HarnessException("cannot start '" + command.getFirst() + "': " + e.getMessage(), e);
+            throw new HarnessException("cannot start '" + launch.command().getFirst() + "': " + e.getMessage(), e);
         }
     }
 
@@ -45,13 +59,18 @@ record TestedProcess(Process process) {
 
     /** Sends SIGKILL and waits for the end. */
     void kill() {
-        process.destroyForcibly();
+        List<ProcessHandle> own = own();
+        own.forEach(ProcessHandle::destroyForcibly);
         try {
             if (!process.waitFor(SECONDS_TO_END, TimeUnit.SECONDS)) {
                 throw new HarnessException("process " + process.pid() + " survives SIGKILL");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
+        }
+        long end = System.nanoTime() + ORPHAN_PATIENCE_NANOS;
+        while (own.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - end < 0) {
+            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
         }
     }
 
@@ -66,8 +85,39 @@ record TestedProcess(Process process) {
     }
 
     private void signal(String name) {
-        if (process.isAlive()) {
-            Shell.run("sh", "-c", "kill -s " + name + " " + process.pid());
+        String ids = own().stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
+        if (!ids.isEmpty()) {
+            // One of them may have ended in the meantime.
+            Shell.run("sh", "-c", "for id in " + ids + "; do kill -s " + name + " $id || ! ps -p $id; done");
+        }
+    }
+
+    /** The living processes of the program itself, parents first. Wrappers may belong to root, and would pass a pause on. */
+    List<ProcessHandle> own() {
+        while (process.isAlive()) {
+            var all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                    .toList();
+            List<ProcessHandle> own = !isWrapped
+                    ? all
+                    : all.stream()
+                            .filter(each -> nameOf(each).equals("setsid"))
+                            .limit(1)
+                            .flatMap(ProcessHandle::descendants)
+                            .toList();
+            if (!own.isEmpty()) {
+                return own;
+            }
+            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS); // the wrappers are just starting or ending
+        }
+        return List.of();
+    }
+
+    private static String nameOf(ProcessHandle process) {
+        try {
+            return Files.readString(Path.of("/proc", Long.toString(process.pid()), "comm"))
+                    .strip();
+        } catch (IOException ended) {
+            return "";
         }
     }
 }

@@ -351,13 +351,17 @@ public final class HtmlReport {
             return;
         }
         section("logs", "Logs");
+        var timeline = new LogTimeline(input);
+        if (!timeline.isEmpty()) {
+            timeline.draw(html);
+        }
         input.logs().forEach((name, log) -> {
             List<String> lines = log.lines().toList();
             String end = lines.subList(Math.max(0, lines.size() - LINES_OF_LOG), lines.size()).stream()
                     .map(line -> ValueText.shortened(line, LONGEST_LINE_OF_LOG))
                     .collect(Collectors.joining("\n"));
             html.open("details")
-                    .element("summary", name + ": the end of its standard error")
+                    .element("summary", name + ": the end of its " + (timeline.isEmpty() ? "standard error" : "output"))
                     .element("pre", end, "tabindex", "0", "class", "diagram")
                     .open("p")
                     .element("a", "More in logs/" + name + ".log", "href", Pages.link("logs/" + name + ".log"))

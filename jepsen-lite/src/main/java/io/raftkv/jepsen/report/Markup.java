@@ -9,8 +9,18 @@ import java.util.Deque;
  */
 final class Markup {
 
-    private final StringBuilder out = new StringBuilder("<!DOCTYPE html>\n");
+    private final StringBuilder out = new StringBuilder();
     private final Deque<String> openElements = new ArrayDeque<>();
+
+    /** A page of HTML. */
+    Markup() {
+        this("<!DOCTYPE html>\n");
+    }
+
+    /** Another document, which begins with {@code prolog}. */
+    Markup(String prolog) {
+        out.append(prolog);
+    }
 
     Markup open(String element, String... attributes) {
         startTag(element, attributes).append('>');

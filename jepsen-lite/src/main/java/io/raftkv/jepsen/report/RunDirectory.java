@@ -98,7 +98,7 @@ public final class RunDirectory {
         var configuration = new LinkedHashMap<String, String>();
         configuration.put("world", saved.world());
         if (spec.program() != null) {
-            configuration.put("program", spec.program().flags());
+            configuration.put("program", spec.servers(saved.world()));
         }
         configuration.put("workload", spec.workload());
         configuration.put("nemesis", spec.nemesis());

@@ -29,6 +29,9 @@ public record SavedRun(String world, Plan plan, List<Finding> findings, int even
     /** The world of programs that speak Maelstrom's protocol. It depends on the program whether a run repeats exactly. */
     public static final String NODES = "nodes";
 
+    /** The world of servers that a file describes. The command of its {@link NodeProgram} is the name of that file. */
+    public static final String SYSTEM = "system";
+
     /** Copies the list. */
     public SavedRun {
         findings = List.copyOf(findings);
@@ -42,7 +45,7 @@ public record SavedRun(String world, Plan plan, List<Finding> findings, int even
 
     /** Whether the run can be repeated and made smaller. */
     public boolean isRepeatable() {
-        return world.equals(SIMULATION) || plan.spec().program() != null;
+        return world.equals(SIMULATION) || (plan.spec().program() != null && !world.equals(SYSTEM));
     }
 
     /** The command line that repeats a saved run. */

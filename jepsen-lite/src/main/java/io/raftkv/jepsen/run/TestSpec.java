@@ -235,11 +235,19 @@ public record TestSpec(
     }
 
     private String commandLine(String world, String faults) {
-        return tester() + " run " + (program == null ? "--world " + world : program.flags()) + " --workload " + workload
+        return tester() + " run " + servers(world) + " --workload " + workload
                 + " " + faults
                 + " --nodes " + nodes + " --clients " + clients + " --rate " + rateText() + " --time " + time.toMillis()
                 + "ms --seed " + seed
                 + (conditions == Conditions.USUAL ? "" : " --conditions " + conditions);
+    }
+
+    /** The flags that select what is tested. */
+    public String servers(String world) {
+        if (program == null) {
+            return "--world " + world;
+        }
+        return world.equals(SavedRun.SYSTEM) ? "--system " + program.commandText() : program.flags();
     }
 
     private String rateText() {

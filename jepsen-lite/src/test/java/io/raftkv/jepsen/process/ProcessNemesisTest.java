@@ -45,9 +45,11 @@ class ProcessNemesisTest {
                 servers,
                 network,
                 clocks,
-                SmallDisks.NONE,
-                new MembershipFaults(servers, network, program),
-                new ProcessServiceFaults(servers, network, executor),
+                new EtcdFaults(
+                        servers,
+                        SmallDisks.NONE,
+                        new MembershipFaults(servers, network, program),
+                        new ProcessServiceFaults(servers, network, executor)),
                 executor,
                 broken -> {});
     }

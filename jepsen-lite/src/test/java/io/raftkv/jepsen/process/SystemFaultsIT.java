@@ -22,7 +22,7 @@ class SystemFaultsIT {
 
     @Test
     void partitionsByTheSystemAndClocksOfWholeProcessesBreakNothing() {
-        assumeTrue(Shell.isRoot() && Shell.knows("ip") && Shell.knows("nft"), "needs root, iproute2 and nftables");
+        assumeTrue(Namespaces.objection().isEmpty(), Namespaces.objection());
         assumeTrue(new FaketimeClocks().objection().isEmpty(), "needs libfaketime (Debian: faketime)");
         assertGood(
                 "append",

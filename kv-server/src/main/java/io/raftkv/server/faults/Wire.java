@@ -18,6 +18,11 @@ public final class Wire {
         return isCut;
     }
 
+    /** Whether a connection uses this wire now. */
+    public boolean isUsed() {
+        return !pipes.isEmpty();
+    }
+
     public LinkConditions conditions() {
         return conditions;
     }

@@ -158,7 +158,7 @@ public final class ApplyCommand implements Callable<Integer> {
     private Declaration read() {
         try {
             return isStandardInput()
-                    ? new DeclarationFile(Path.of("")).parse(DeclarationFile.text(in))
+                    ? new DeclarationFile(Path.of("")).parse(YamlFile.text(in))
                     : DeclarationFile.read(file);
         } catch (IllegalArgumentException | IOException unusable) {
             String problem = String.valueOf(unusable.getMessage());

@@ -7,15 +7,6 @@ import io.raftkv.client.Credentials;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.Member;
 import io.raftkv.client.Permission;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringReader;
-import java.io.StringWriter;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,11 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * Reads a {@link Declaration} from YAML, in UTF-8 or in UTF-16 with a byte order mark. The methods throw an {@link
@@ -40,14 +26,12 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
  */
 record DeclarationFile(Path directory) {
 
-    private static final int MAX_BYTES = 1 << 20;
-
     static Declaration read(Path file) {
-        return new DeclarationFile(file.toAbsolutePath().resolve("..").normalize()).parse(text(file));
+        return new DeclarationFile(file.toAbsolutePath().resolve("..").normalize()).parse(YamlFile.text(file));
     }
 
     Declaration parse(String text) {
-        var file = new YamlValue("the file", compose(text))
+        var file = YamlFile.parse(text)
                 .fields("members", "roles", "users", "auth", "quota-backend-bytes", "keep-revisions", "alarms");
         var roles = file.optional("roles", DeclarationFile::roles);
         var users = file.optional("users", all -> users(all, roles));
@@ -64,25 +48,6 @@ record DeclarationFile(Path directory) {
             throw file.required("auth").wrong("needs a user named root, or nobody could log in");
         }
         return declared;
-    }
-
-    private static Node compose(String text) {
-        try {
-            var content = new Yaml().compose(new StringReader(text));
-            if (content == null) {
-                throw new IllegalArgumentException("declares nothing");
-            }
-            return content;
-        } catch (MarkedYAMLException malformed) {
-            var place = malformed.getProblemMark();
-            throw new IllegalArgumentException(
-                    (place == null ? "" : "line " + (place.getLine() + 1) + ": ") + "not valid YAML: "
-                            + (malformed.getContext() == null ? "" : malformed.getContext() + ", ")
-                            + malformed.getProblem(),
-                    malformed);
-        } catch (YAMLException malformed) {
-            throw new IllegalArgumentException("not valid YAML: " + malformed.getMessage(), malformed);
-        }
     }
 
     private static List<Declaration.Server> members(YamlValue all) {
@@ -141,22 +106,25 @@ record DeclarationFile(Path directory) {
 
     private static Permission permission(YamlValue entry) {
         var permission = entry.fields("type", "key", "range-end", "prefix", "from-key");
-        var type = switch (permission.required("type").text().toLowerCase(Locale.ROOT)) {
-            case "read" -> Permission.Type.READ;
-            case "write" -> Permission.Type.WRITE;
-            case "readwrite" -> Permission.Type.READWRITE;
-            default -> throw permission.required("type").wrong("must be read, write or readwrite");
-        };
+        var type =
+                switch (permission.required("type").text().toLowerCase(Locale.ROOT)) {
+                    case "read" -> Permission.Type.READ;
+                    case "write" -> Permission.Type.WRITE;
+                    case "readwrite" -> Permission.Type.READWRITE;
+                    default -> throw permission.required("type").wrong("must be read, write or readwrite");
+                };
         String keys =
                 String.join(" ", permission.all().keySet().stream().sorted().toList());
-        var range = switch (keys) {
-            case "key type" -> KeyRange.of(permission.required("key").word());
-            case "prefix type" -> KeyRange.prefix(permission.required("prefix").text());
-            case "from-key type" ->
-                KeyRange.from(bytes(permission.required("from-key").text()));
-            case "key range-end type" -> between(permission.required("key"), permission.required("range-end"));
-            default -> throw entry.wrong("needs one of key, key with range-end, prefix and from-key");
-        };
+        var range =
+                switch (keys) {
+                    case "key type" -> KeyRange.of(permission.required("key").word());
+                    case "prefix type" ->
+                        KeyRange.prefix(permission.required("prefix").text());
+                    case "from-key type" ->
+                        KeyRange.from(bytes(permission.required("from-key").text()));
+                    case "key range-end type" -> between(permission.required("key"), permission.required("range-end"));
+                    default -> throw entry.wrong("needs one of key, key with range-end, prefix and from-key");
+                };
         return new Permission(type, range);
     }
 
@@ -197,7 +165,7 @@ record DeclarationFile(Path directory) {
         Path path = directory.resolve(file.word());
         List<String> lines;
         try {
-            lines = text(path).replaceFirst("\\R+$", "").lines().toList();
+            lines = YamlFile.text(path).replaceFirst("\\R+$", "").lines().toList();
         } catch (IllegalArgumentException unreadable) {
             throw file.wrong(path + " " + unreadable.getMessage());
         }
@@ -219,31 +187,5 @@ record DeclarationFile(Path directory) {
             throw name.wrong("'" + name.word() + "' occurs twice");
         }
         return name.word();
-    }
-
-    private static String text(Path file) {
-        try (var in = Files.newInputStream(file)) {
-            return text(in);
-        } catch (NoSuchFileException absent) {
-            throw new IllegalArgumentException("does not exist", absent);
-        } catch (AccessDeniedException denied) {
-            throw new IllegalArgumentException("may not be read by this user", denied);
-        } catch (IOException unreadable) {
-            throw new IllegalArgumentException("cannot be read: " + unreadable.getMessage(), unreadable);
-        }
-    }
-
-    static String text(InputStream in) throws IOException {
-        byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-        if (bytes.length > MAX_BYTES) {
-            throw new IllegalArgumentException("is larger than 1 MiB");
-        }
-        try (var reader = new UnicodeReader(new ByteArrayInputStream(bytes))) {
-            var text = new StringWriter();
-            reader.transferTo(text);
-            return text.toString();
-        } catch (CharacterCodingException otherEncoding) {
-            throw new IllegalArgumentException("is not UTF-8 text: save it as UTF-8", otherEncoding);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.client.ctl.apply;
 
+import io.raftkv.common.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,12 +19,13 @@ import org.yaml.snakeyaml.nodes.Tag;
  *
  * @param name what the value is called in messages
  */
-record YamlValue(String name, Node node) {
+@Internal
+public record YamlValue(String name, Node node) {
 
     /** The values of a mapping, by name. */
-    record Fields(YamlValue owner, Map<String, YamlValue> all) {
+    public record Fields(YamlValue owner, Map<String, YamlValue> all) {
 
-        YamlValue required(String field) {
+        public YamlValue required(String field) {
             var entry = all.get(field);
             if (entry == null) {
                 throw owner.wrong("needs " + field);
@@ -31,7 +33,7 @@ record YamlValue(String name, Node node) {
             return entry;
         }
 
-        <T> @Nullable T optional(String field, Function<YamlValue, T> read) {
+        public <T> @Nullable T optional(String field, Function<YamlValue, T> read) {
             return all.containsKey(field) ? read.apply(required(field)) : null;
         }
 
@@ -40,15 +42,35 @@ record YamlValue(String name, Node node) {
         }
     }
 
-    Fields fields(String... known) {
+    public Fields fields(String... known) {
         if (!(node instanceof MappingNode mapping)) {
             throw wrong("must have fields such as '" + known[0] + ": ...'");
         }
+        return fields(mapping, List.of(known));
+    }
+
+    /** The values of a mapping whose names the user chooses. */
+    public Map<String, YamlValue> entries() {
+        if (!(node instanceof MappingNode mapping)) {
+            throw wrong("must have indented lines such as 'name: value'");
+        }
+        return fields(mapping, List.of()).all();
+    }
+
+    public boolean isMapping() {
+        return node instanceof MappingNode;
+    }
+
+    public boolean isList() {
+        return node instanceof SequenceNode;
+    }
+
+    private Fields fields(MappingNode mapping, List<String> known) {
         var all = new LinkedHashMap<String, YamlValue>();
         for (var pair : mapping.getValue()) {
             var key = new YamlValue(name, pair.getKeyNode());
             String field = key.text();
-            if (!List.of(known).contains(field)) {
+            if (!known.isEmpty() && !known.contains(field)) {
                 throw key.wrong("has no field '" + field + "', only " + String.join(", ", known));
             }
             if (all.put(field, new YamlValue(field, pair.getValueNode())) != null) {
@@ -59,7 +81,7 @@ record YamlValue(String name, Node node) {
     }
 
     /** A name without a value is refused, because taking it for an empty list would delete everything. */
-    List<YamlValue> list() {
+    public List<YamlValue> list() {
         if (!(node instanceof SequenceNode sequence)) {
             throw wrong("must be a list; write [] for an empty one");
         }
@@ -68,7 +90,7 @@ record YamlValue(String name, Node node) {
                 .toList();
     }
 
-    String text() {
+    public String text() {
         if (!(node instanceof ScalarNode scalar) || scalar.getTag().equals(Tag.NULL)) {
             throw wrong("must be one value; put text in quotation marks if it is empty or looks like YAML");
         }
@@ -82,14 +104,14 @@ record YamlValue(String name, Node node) {
         return text;
     }
 
-    String word() {
+    public String word() {
         if (text().isBlank()) {
             throw wrong("is empty");
         }
         return text();
     }
 
-    boolean truth() {
+    public boolean truth() {
         return switch (text().toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on" -> true;
             case "false", "no", "off" -> false;
@@ -97,14 +119,14 @@ record YamlValue(String name, Node node) {
         };
     }
 
-    long number(long least) {
+    public long number(long least) {
         if (!text().matches("\\d{1,18}") || Long.parseLong(text()) < least) {
             throw wrong("must be a whole number from " + least + " without a unit, not '" + text() + "'");
         }
         return Long.parseLong(text());
     }
 
-    IllegalArgumentException wrong(String problem) {
+    public IllegalArgumentException wrong(String problem) {
         return new IllegalArgumentException(
                 "line " + (node.getStartMark().getLine() + 1) + ": " + name + " " + problem);
     }

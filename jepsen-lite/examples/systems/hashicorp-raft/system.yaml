@@ -1,0 +1,9 @@
+# Build the service with: go build
+ports: {http: 8080, raft: 7000}
+peers: ${name}=${address}:${port.raft}
+start: ./registers ${name} ${data} ${port.http} ${peers}
+ready: {logs: serving}
+leader: python3 ../http_client.py ${address} ${port} leader
+client: python3 ../http_client.py ${address} ${port}
+workload: lin-kv
+consistency: linearizable

@@ -1,0 +1,192 @@
+package io.raftkv.jepsen.command;
+
+import static java.util.Objects.requireNonNull;
+
+import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.process.ProcessTrial;
+import io.raftkv.jepsen.process.SystemWorld;
+import io.raftkv.jepsen.report.CiReport;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.Runner;
+import io.raftkv.jepsen.run.TestResult;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.shrink.FaultShrinker;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** {@code jepsen-lite run --system}: runs tests one after the other, shortens a failure, and reports to CI. */
+final class SystemSearch {
+    private final SystemWorld world;
+    private final RunReport report;
+    private final CiReport ci;
+    private final PrintWriter out;
+    private @Nullable World last;
+    private double lastSeconds;
+
+    SystemSearch(SystemWorld world, RunReport report) {
+        this.world = world;
+        this.report = report;
+        this.ci = new CiReport(world.system().file().toString());
+        this.out = report.out();
+    }
+
+    /** Runs plans until one is not good, and returns the exit code. */
+    int runEach(List<Plan> plans) throws IOException {
+        return reported(() -> {
+            TestResult result = counted(run(plans.getFirst()));
+            for (int next = 1; next < plans.size() && result.isGood(); next++) {
+                result = counted(run(plans.get(next)));
+            }
+            if (!result.isGood() && !result.isViolated()) {
+                ci.addError("the last run has no verdict");
+            }
+            return report.conclude(requireNonNull(last), result);
+        });
+    }
+
+    /**
+     * Runs the tests of successive seeds until one has a violation, and returns the exit code.
+     *
+     * @param within no test begins after this time
+     * @param toShrink the same for the search for a shorter schedule; null for none
+     */
+    int search(LongFunction<TestSpec> tests, long firstSeed, Duration within, @Nullable Duration toShrink)
+            throws IOException {
+        return reported(() -> {
+            long begun = System.nanoTime();
+            var trial = new ProcessTrial(test -> run(Plan.of(test)));
+            int good = 0;
+            int runs = 0;
+            TestResult result;
+            do {
+                result = counted(trial.run(tests.apply(firstSeed + runs++)));
+                good += result.isGood() ? 1 : 0;
+                if (!result.isGood() && !result.isViolated()) {
+                    new Outcome(result).printFindings(out);
+                }
+            } while (!result.isViolated() && System.nanoTime() - begun < within.toNanos());
+            double seconds = (System.nanoTime() - begun) / 1e9;
+            if (result.isViolated()) {
+                out.printf("found after %.1f s%n", seconds);
+                report.conclude(requireNonNull(last), result);
+                if (toShrink != null) {
+                    shrink(result, toShrink);
+                }
+                return JepsenLite.VIOLATION;
+            }
+            report.write(requireNonNull(last), result);
+            out.printf(
+                    "%s: no violation in %.1f s; %d of %d runs were good%n",
+                    good > 0 ? "good" : "unknown", seconds, good, runs);
+            if (good == 0) {
+                ci.addError("no run had a verdict");
+            }
+            return good > 0 ? JepsenLite.GOOD : JepsenLite.UNKNOWN;
+        });
+    }
+
+    private TestResult run(Plan plan) {
+        return run(plan, line -> report.err().println("seed " + plan.spec().seed() + ": " + line));
+    }
+
+    private TestResult run(Plan plan, Consumer<String> progress) {
+        long begun = System.nanoTime();
+        last = world.open(plan, progress);
+        TestResult result = Runner.run(last);
+        lastSeconds = (System.nanoTime() - begun) / 1e9;
+        return result;
+    }
+
+    private TestResult counted(TestResult result) {
+        new Outcome(result).printSummary(out, lastSeconds);
+        result.findings().stream()
+                .filter(finding -> finding.check().equals(SystemWorld.FAULTS))
+                .forEach(finding -> out.println("  " + finding.verdict().explanation()));
+        ci.add(result, lastSeconds, report.again(requireNonNull(last)));
+        return result;
+    }
+
+    private void shrink(TestResult failed, Duration within) throws IOException {
+        report.err()
+                .println("looking for a shorter schedule, " + within.toSeconds()
+                        + " s at most, and then repeating it; --no-shrink skips this");
+        long end = System.nanoTime() + within.toNanos();
+        var failures = new HashMap<Plan, Map.Entry<World, TestResult>>();
+        Function<Plan, TestResult> attempt = plan -> {
+            TestResult result = run(plan, line -> {});
+            report.err().println("  " + describe(plan) + ": " + result.conclusion());
+            if (result.isViolated()) {
+                failures.putIfAbsent(plan, Map.entry(requireNonNull(last), result));
+            }
+            return result;
+        };
+        FaultShrinker.Result shrunk;
+        try {
+            shrunk = new FaultShrinker(failed, attempt, () -> System.nanoTime() - end < 0).shrink();
+        } catch (HarnessException impossible) {
+            out.println("no shorter schedule, because a run was impossible: " + impossible.getMessage());
+            return;
+        }
+        Plan plan = shrunk.plan();
+        var text = new StringBuilder("shortest schedule: " + describe(plan) + "; it repeated the violation in "
+                + shrunk.repeated() + " of " + shrunk.runs() + " further runs");
+        plan.schedule().steps().forEach(step -> text.append("\n  ").append(step));
+        var failure = failures.get(plan);
+        if (report.directory() != null && failure != null) {
+            Path directory = report.directory().resolve("shrunk");
+            Path schedule = plan.schedule().steps().isEmpty() ? null : directory.resolve("schedule.txt");
+            var files = new RunReport(out, report.err(), schedule, report.processFlags(), directory, false);
+            files.write(failure.getKey(), failure.getValue());
+            text.append("\nagain: ").append(files.again(failure.getKey()));
+        }
+        out.println(text);
+        ci.addNote(text.toString());
+    }
+
+    private static String describe(Plan plan) {
+        return plan.schedule().steps().size() + " steps of faults in "
+                + plan.spec().time().toSeconds() + " s";
+    }
+
+    private interface Course {
+        int run() throws IOException;
+    }
+
+    /** Also a test that cannot be carried out must show in CI, in place of the files of an earlier one. */
+    private int reported(Course course) throws IOException {
+        try {
+            return course.run();
+        } catch (RuntimeException | IOException failed) {
+            ci.addError(String.valueOf(failed.getMessage()));
+            throw failed;
+        } finally {
+            if (report.directory() != null) {
+                Files.writeString(report.directory().resolve("junit.xml"), ci.junitXml());
+                Files.writeString(report.directory().resolve("summary.md"), ci.summary());
+            }
+            String page = System.getenv().getOrDefault("GITHUB_STEP_SUMMARY", "");
+            try {
+                if (!page.isEmpty()) {
+                    Files.writeString(
+                            Path.of(page), ci.summary(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                }
+            } catch (IOException unwritable) {
+                report.err()
+                        .println("cannot add the summary to " + page + ", which GITHUB_STEP_SUMMARY names: "
+                                + unwritable);
+            }
+        }
+    }
+}

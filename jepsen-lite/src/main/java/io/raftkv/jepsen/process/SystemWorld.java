@@ -1,0 +1,124 @@
+package io.raftkv.jepsen.process;
+
+import io.raftkv.common.Internal;
+import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
+import io.raftkv.jepsen.report.Retelling;
+import io.raftkv.jepsen.run.Plan;
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.jepsen.run.World;
+import io.raftkv.jepsen.system.SystemClient;
+import io.raftkv.jepsen.system.SystemDescription;
+import io.raftkv.jepsen.system.SystemFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs tests of a system that a file describes.
+ *
+ * @param connector makes clients in this JVM; null for the program that the file names
+ */
+@Internal
+public record SystemWorld(SystemDescription system, NetworkKind network, SystemClient.@Nullable Connector connector) {
+
+    /** The name of the finding that says which faults took effect. */
+    public static final String FAULTS = "faults";
+
+    /** Clocks are not among them, because libfaketime stalls some programs and does not reach others. */
+    private static final List<String> USUAL_FAULTS = List.of(
+            "partition",
+            "primaries",
+            "partition-one",
+            "partition-half",
+            "majorities-ring",
+            "bridge",
+            "one-way",
+            "flapping",
+            "kill",
+            "pause",
+            "restart",
+            "rolling-restart",
+            "kill-all");
+
+    /** A leader that is cut off, one that wakes up deposed, and a follower that falls behind or a server that forgets. */
+    private static final List<List<String>> OPENING =
+            List.of(List.of("primaries"), List.of("pause"), List.of("kill", "partition-one"));
+
+    private static final int SEEDS_PER_OPENING = 8;
+    private static final int MOST_FAULTS = 2;
+
+    /**
+     * Chooses the network: namespaces where they are possible, and otherwise proxies if the file allows them.
+     *
+     * @param wanted null if the user has not chosen one
+     * @throws HarnessException if no network is possible, or there is no client; the message says what is missing
+     */
+    public static SystemWorld of(
+            SystemDescription system,
+            @Nullable NetworkKind wanted,
+            SystemClient.@Nullable Connector connector,
+            Consumer<String> notes) {
+        if (connector == null && system.client().isEmpty()) {
+            throw new HarnessException(system.file() + " needs client: the command that starts one");
+        }
+        String objection = wanted == NetworkKind.PROXY ? "--network proxy was given" : Namespaces.objection();
+        if (objection.isEmpty()) {
+            return new SystemWorld(system, NetworkKind.NAMESPACES, connector);
+        } else if (wanted == NetworkKind.NAMESPACES) {
+            throw new HarnessException(objection);
+        } else if (!system.allowsProxies()) {
+            throw new HarnessException(objection
+                    + ". If the servers take all their ports and each other's addresses from placeholders, add 'proxies: true' to "
+                    + system.file());
+        }
+        if (wanted == null) {
+            notes.accept("note: the servers run on loopback with proxies between them, because " + objection);
+        }
+        return new SystemWorld(system, NetworkKind.PROXY, connector);
+    }
+
+    /** The test of a seed in a search. The first three of each eight seeds have the faults that most often show something. */
+    public TestSpec draw(long seed) {
+        var names = new ArrayList<>(system.faults().isEmpty() ? USUAL_FAULTS : system.faults());
+        if (system.faults().isEmpty() && system.leader() == null) {
+            names.remove("primaries");
+        }
+        int turn = Math.floorMod(seed - 1, SEEDS_PER_OPENING);
+        List<String> chosen = turn < OPENING.size() ? OPENING.get(turn) : List.of();
+        if (chosen.isEmpty() || !names.containsAll(chosen)) {
+            var random = new SplittableRandom(seed).split();
+            Collections.shuffle(names, random);
+            int count = Math.min(names.size(), random.nextInt(1, MOST_FAULTS + 1));
+            chosen = names.stream()
+                    .filter(name -> !name.equals("none"))
+                    .limit(count)
+                    .toList();
+        }
+        return system.test(chosen.isEmpty() ? "none" : String.join("+", chosen), seed);
+    }
+
+    /**
+     * The world for one run, which holds namespaces and files until it has been run. It is also a {@link Retelling} with the logs.
+     *
+     * @throws HarnessException if the run is impossible
+     */
+    public World open(Plan plan, Consumer<String> progress) {
+        if (plan.spec().nodes() > SystemFile.MAX_SERVERS
+                || !SystemFile.WORKLOADS.contains(plan.spec().workload())) {
+            throw new HarnessException("a described system has at most " + SystemFile.MAX_SERVERS
+                    + " servers, and one of the workloads " + String.join(", ", SystemFile.WORKLOADS));
+        }
+        StaleDirectories.removeAll(Path.of(System.getProperty("java.io.tmpdir")), progress);
+        var temp = TempDirectory.open();
+        try {
+            return new SystemRun(this, plan, progress, temp);
+        } catch (RuntimeException | Error failed) {
+            temp.close();
+            throw failed;
+        }
+    }
+}

@@ -1,0 +1,311 @@
+package io.raftkv.jepsen.system;
+
+import io.raftkv.client.ctl.apply.YamlFile;
+import io.raftkv.client.ctl.apply.YamlValue;
+import io.raftkv.common.Internal;
+import io.raftkv.jepsen.checker.ConsistencyModel;
+import io.raftkv.jepsen.nemesis.Nemeses;
+import io.raftkv.jepsen.run.NodeProgram;
+import io.raftkv.jepsen.system.SystemDescription.Peers;
+import io.raftkv.jepsen.system.SystemDescription.Probe;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads a {@link SystemDescription} from YAML, and finds all mistakes that show without starting anything. */
+@Internal
+public final class SystemFile {
+    /** The workloads of programs that make sense for a server. */
+    public static final List<String> WORKLOADS =
+            List.of("lin-kv", "g-set", "g-counter", "pn-counter", "txn-list-append", "txn-rw-register", "unique-ids");
+
+    /** The most servers of a test. */
+    public static final int MAX_SERVERS = 9;
+
+    private static final int MAX_PORTS = 16;
+    private static final Pattern NAME = Pattern.compile("[\\w][\\w.-]*");
+    private static final Pattern OF_SHELL = Pattern.compile("[|;&<]|\\|\\||&&|\\d?>>?(&\\d|/\\S*)?");
+    private static final Pattern WITHOUT_DOLLAR =
+            Pattern.compile("(?<![$\\w{])(\\{\\{?|\\$)(name|number|address|port|data|dir|peers|others)\\b(\\.\\w+)?}*");
+    private static final Pattern TIME = Pattern.compile("(\\d{1,6}(?:\\.\\d{1,3})?) ?(ms|s)");
+
+    private final Path path;
+    private final YamlValue.Fields fields;
+    private final Map<String, Integer> ports;
+    private final Peers peers;
+    private final Placeholders trial;
+
+    private SystemFile(Path path) {
+        this.path = path;
+        this.fields = YamlFile.parse(YamlFile.text(path))
+                .fields(
+                        "start",
+                        "servers",
+                        "ports",
+                        "peers",
+                        "peer-separator",
+                        "env",
+                        "files",
+                        "setup",
+                        "ready",
+                        "bootstrap",
+                        "leader",
+                        "client",
+                        "timeout",
+                        "workload",
+                        "consistency",
+                        "faults",
+                        "fault-interval",
+                        "proxies");
+        this.ports = ports(fields.required("ports"));
+        this.peers = new Peers(
+                or("peers", YamlValue::word, "${address}:${port}"), or("peer-separator", YamlValue::text, ","));
+        int servers = or("servers", count -> upTo(count, MAX_SERVERS), 3);
+        this.trial = new Placeholders(
+                servers,
+                List.copyOf(ports.keySet()),
+                peers,
+                1,
+                Path.of("n1"),
+                (server, port) -> InetSocketAddress.createUnresolved("n1", 1));
+    }
+
+    /**
+     * Reads a file.
+     *
+     * @throws IllegalArgumentException if it is wrong; the message is one line with the file, the place and the fix
+     */
+    public static SystemDescription read(Path file) {
+        try {
+            return new SystemFile(file).description();
+        } catch (IllegalArgumentException wrong) {
+            String text = String.valueOf(wrong.getMessage()).replaceAll("\\s*\\R\\s*", " ");
+            throw new IllegalArgumentException(
+                    file + (text.startsWith("line") ? ": " : " ") + text + hint(text), wrong);
+        }
+    }
+
+    private static String hint(String problem) {
+        if (problem.equals("does not exist")) {
+            return "; jepsen-lite init writes an example";
+        } else if (!problem.contains("not valid YAML")) {
+            return "";
+        }
+        return problem.contains("TAB")
+                ? "; indent with spaces"
+                : "; check the indentation, and put a value with ': ', or with ${ inside [ ], in quotation marks";
+    }
+
+    private SystemDescription description() {
+        or("peers", each -> checked(each, () -> trial.text("${peers}")), "");
+        YamlValue start = fields.required("start");
+        String workload = oneOf(fields.required("workload"), WORKLOADS);
+        return new SystemDescription(
+                path,
+                trial.servers(),
+                ports,
+                peers,
+                or("env", all -> named(all, this::template), Map.of()),
+                or("files", all -> named(all, this::template), Map.of()),
+                or("setup", this::command, List.of()),
+                start.isMapping() ? named(start, this::command) : Map.of("", command(start)),
+                fields.optional("ready", ready -> probe(ready, "command", "prints", "logs")),
+                or("bootstrap", this::command, List.of()),
+                fields.optional("leader", leader -> probe(leader, "command", "prints")),
+                or("client", this::command, List.of()),
+                or("timeout", SystemFile::time, Duration.ofSeconds(2)),
+                workload,
+                or("consistency", claim -> consistency(claim, workload), ConsistencyModel.STRICT_SERIALIZABLE),
+                or("faults", SystemFile::faults, List.of()),
+                or("fault-interval", SystemFile::time, Duration.ofSeconds(5)),
+                or("proxies", YamlValue::truth, false));
+    }
+
+    private <T> T or(String field, Function<YamlValue, T> read, T usual) {
+        return fields.all().containsKey(field) ? read.apply(fields.required(field)) : usual;
+    }
+
+    private static <T> Map<String, T> named(YamlValue all, Function<YamlValue, T> read) {
+        var values = new LinkedHashMap<String, T>();
+        all.entries().forEach((name, value) -> {
+            if (!NAME.matcher(name).matches()) {
+                throw value.wrong("is no plain name: use only letters, digits, '.', '-' and '_'");
+            }
+            values.put(name, read.apply(value));
+        });
+        if (values.isEmpty()) {
+            throw all.wrong("is empty");
+        }
+        return values;
+    }
+
+    private static Map<String, Integer> ports(YamlValue all) {
+        if (all.isList()) {
+            throw all.wrong("needs a name for each port, such as {client: 2379, peer: 2380}");
+        }
+        var ports = all.isMapping() ? named(all, port -> upTo(port, 65_535)) : Map.of("client", upTo(all, 65_535));
+        if (ports.size() > MAX_PORTS || Set.copyOf(ports.values()).size() < ports.size()) {
+            throw all.wrong("must be at most " + MAX_PORTS + " different numbers");
+        }
+        return ports;
+    }
+
+    private static int upTo(YamlValue value, int most) {
+        if (value.number(1) > most) {
+            throw value.wrong("must be at most " + most);
+        }
+        return (int) value.number(1);
+    }
+
+    private static Duration time(YamlValue value) {
+        Matcher time = TIME.matcher(value.text());
+        double millis = time.matches()
+                ? Double.parseDouble(time.group(1)) * (time.group(2).equals("s") ? 1_000 : 1)
+                : 0;
+        if (millis < 100 || millis > 600_000) {
+            throw value.wrong("must be a time from 100ms to 600s, such as 5s, not '" + value.text() + "'");
+        }
+        return Duration.ofMillis((long) millis);
+    }
+
+    private static String oneOf(YamlValue value, List<String> known) {
+        String text = value.text().strip().toLowerCase(Locale.ROOT);
+        if (!known.contains(text)) {
+            throw value.wrong("must be " + (known.size() > 1 ? "one of " : "") + String.join(", ", known) + ", not '"
+                    + value.text() + "'");
+        }
+        return text;
+    }
+
+    /** Only transactions have a choice. For the others, a claim that the workload does not check is refused. */
+    private static ConsistencyModel consistency(YamlValue claim, String workload) {
+        if (workload.startsWith("txn-")) {
+            var names = Stream.of(ConsistencyModel.values())
+                    .map(model -> model.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                    .toList();
+            return NodeProgram.parse(ConsistencyModel.class, "consistency", oneOf(claim, names));
+        }
+        String checked =
+                workload.equals("lin-kv") ? "linearizable" : workload.equals("unique-ids") ? "unique" : "eventual";
+        if (!claim.text().strip().equalsIgnoreCase(checked)) {
+            throw claim.wrong("is '" + claim.text() + "', but the workload " + workload + " checks '" + checked
+                    + "': write that, or choose another workload");
+        }
+        return ConsistencyModel.STRICT_SERIALIZABLE;
+    }
+
+    private static List<String> faults(YamlValue all) {
+        var names = new ArrayList<String>();
+        for (YamlValue item : all.isList() ? all.list() : List.of(all)) {
+            for (String name : item.word().strip().split("[\\s,+]+", -1)) {
+                checked(item, () -> {
+                    try {
+                        return Nemeses.parse(name);
+                    } catch (IllegalArgumentException unknown) {
+                        throw new IllegalArgumentException(
+                                "has the unknown fault '" + name + "'; jepsen-lite list shows all", unknown);
+                    }
+                });
+                names.add(name);
+            }
+        }
+        if (names.isEmpty()) {
+            throw all.wrong("is empty: write none, or omit it for the usual faults");
+        }
+        return names;
+    }
+
+    private Probe probe(YamlValue value, String... known) {
+        if (!value.isMapping()) {
+            return new Probe(command(value), "");
+        }
+        var parts = value.fields(known);
+        if (!parts.all().containsKey("logs")) {
+            String prints = parts.optional("prints", this::template);
+            return new Probe(command(parts.required("command")), prints == null ? "" : prints);
+        } else if (parts.all().size() > 1) {
+            throw value.wrong("has both logs and a command: keep one");
+        }
+        return new Probe(List.of(), template(parts.required("logs")));
+    }
+
+    private String template(YamlValue value) {
+        String text = value.text();
+        checked(value, () -> trial.file(text));
+        return text;
+    }
+
+    private List<String> command(YamlValue value) {
+        List<String> words =
+                value.isList() ? value.list().stream().map(this::template).toList() : words(value);
+        if (words.isEmpty() || words.getFirst().isBlank()) {
+            throw value.wrong("is empty");
+        }
+        String program = checked(value, () -> trial.command(words)).getFirst();
+        if (program.matches("\\w+=.*")) {
+            throw value.wrong("begins with a variable, but runs without a shell: put it under env");
+        }
+        // The set-up may still create a program in the directory of the server.
+        if (!words.getFirst().matches("\\$\\{(dir|data)}.*") && !exists(program)) {
+            throw value.wrong("names the program '" + program + "', which "
+                    + (program.contains("/")
+                            ? "is no executable file, seen from the directory of this file: build it, or correct the path"
+                            : "is not on the PATH: install it, or write its path, such as ./" + program));
+        }
+        return words;
+    }
+
+    private static List<String> words(YamlValue value) {
+        String line = value.text().replaceAll("\\\\\\s*\\n", " ").replaceAll("\\$\\{\\s*([\\w.-]+)\\s*}", "\\${$1}");
+        String unquoted = line.replaceAll("'[^']*'|\"[^\"]*\"|\\\\.", "_");
+        for (String word : unquoted.split("\\s+", -1)) {
+            if (OF_SHELL.matcher(word).matches()) {
+                throw value.wrong("has '" + word + "', but runs without a shell: use a script, or sh -c '...'");
+            } else if (word.matches("(?s)(.*=)?[\\u2018-\\u201F].*|[\\u2013\\u2014].*")) {
+                throw value.wrong("has a curly quotation mark or a long dash in " + word + ": type \", ' or --");
+            }
+        }
+        Matcher bare = WITHOUT_DOLLAR.matcher(unquoted);
+        if (bare.find()) {
+            throw value.wrong("has " + bare.group() + ": write the placeholder as ${" + bare.group(2)
+                    + Objects.toString(bare.group(3), "") + "}");
+        }
+        return checked(value, () -> {
+            try {
+                return NodeProgram.words(line);
+            } catch (IllegalArgumentException open) {
+                throw new IllegalArgumentException("has a quotation mark that is not closed", open);
+            }
+        });
+    }
+
+    private boolean exists(String program) {
+        Path here = path.toAbsolutePath().resolveSibling("");
+        String search = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "");
+        return Stream.of(search.split(":", -1))
+                .map(directory -> here.resolve(directory).resolve(program))
+                .anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
+    }
+
+    /** Gives a problem the place of a value. */
+    private static <T> T checked(YamlValue value, Supplier<T> check) {
+        try {
+            return check.get();
+        } catch (IllegalArgumentException wrong) {
+            throw value.wrong(String.valueOf(wrong.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * A system under test that a YAML file describes. {@link io.raftkv.jepsen.system.SystemFile} reads the file, and a
+ * {@link io.raftkv.jepsen.system.SystemClient} performs the operations. {@code io.raftkv.jepsen.process.SystemRun} runs the test.
+ */
+@NullMarked
+package io.raftkv.jepsen.system;
+
+import org.jspecify.annotations.NullMarked;
