@@ -2,6 +2,7 @@ package io.raftkv.jepsen.command;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessTrial;
 import io.raftkv.jepsen.process.SystemWorld;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -66,12 +68,21 @@ final class SystemSearch {
             throws IOException {
         return reported(() -> {
             long begun = System.nanoTime();
-            var trial = new ProcessTrial(test -> run(Plan.of(test)));
+            // A trial may run a test twice, and report either run.
+            var worlds = new IdentityHashMap<History, World>();
+            var trial = new ProcessTrial(test -> {
+                TestResult ran = run(Plan.of(test));
+                worlds.put(ran.history(), requireNonNull(last));
+                return ran;
+            });
             int good = 0;
             int runs = 0;
             TestResult result;
             do {
-                result = counted(trial.run(tests.apply(firstSeed + runs++)));
+                result = trial.run(tests.apply(firstSeed + runs++));
+                last = worlds.get(result.history());
+                worlds.clear();
+                counted(result);
                 good += result.isGood() ? 1 : 0;
                 if (!result.isGood() && !result.isViolated()) {
                     new Outcome(result).printFindings(out);
@@ -125,20 +136,21 @@ final class SystemSearch {
         long end = System.nanoTime() + within.toNanos();
         var failures = new HashMap<Plan, Map.Entry<World, TestResult>>();
         Function<Plan, TestResult> attempt = plan -> {
-            TestResult result = run(plan, line -> {});
+            TestResult result;
+            try {
+                result = run(plan, line -> {});
+            } catch (HarnessException impossible) {
+                report.err().println("  " + describe(plan) + ": impossible, because " + impossible.getMessage());
+                return new TestResult(plan.spec(), plan.schedule(), new History(List.of()), List.of());
+            }
             report.err().println("  " + describe(plan) + ": " + result.conclusion());
-            if (result.isViolated()) {
+            if (result.findings().stream()
+                    .anyMatch(finding -> failed.findings().stream().anyMatch(finding::failsLike))) {
                 failures.putIfAbsent(plan, Map.entry(requireNonNull(last), result));
             }
             return result;
         };
-        FaultShrinker.Result shrunk;
-        try {
-            shrunk = new FaultShrinker(failed, attempt, () -> System.nanoTime() - end < 0).shrink();
-        } catch (HarnessException impossible) {
-            out.println("no shorter schedule, because a run was impossible: " + impossible.getMessage());
-            return;
-        }
+        var shrunk = new FaultShrinker(failed, attempt, () -> System.nanoTime() - end < 0).shrink();
         Plan plan = shrunk.plan();
         var text = new StringBuilder("shortest schedule: " + describe(plan) + "; it repeated the violation in "
                 + shrunk.repeated() + " of " + shrunk.runs() + " further runs");

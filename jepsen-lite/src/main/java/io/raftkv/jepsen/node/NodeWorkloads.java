@@ -34,6 +34,9 @@ public final class NodeWorkloads {
     /** So many requests of one type do not all fail by chance, if most of another type succeed. */
     private static final int ENOUGH_TRIES = 20;
 
+    /** Enough to expect a success of each type, even if only one server of several serves. */
+    private static final int MANY_SUCCESSES = 200;
+
     private record Entry(String name, String description, BiFunction<TestSpec, NodeProgram, NodeWorkload> maker) {}
 
     private static final List<Entry> ALL = List.of(
@@ -93,7 +96,7 @@ public final class NodeWorkloads {
                     .add(end != null && (end.type() == EventType.OK || LinKvChecker.isRefusal(end)));
         }
         boolean mostlyServesOne = byFunction.values().stream()
-                .anyMatch(served -> 2 * Collections.frequency(served, true) > served.size());
+                .anyMatch(served -> Collections.frequency(served, true) > Math.min(served.size() / 2, MANY_SUCCESSES));
         for (var kind : byFunction.entrySet()) {
             if (mostlyServesOne
                     && kind.getValue().size() >= ENOUGH_TRIES

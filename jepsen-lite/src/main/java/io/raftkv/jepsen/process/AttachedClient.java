@@ -122,10 +122,9 @@ final class AttachedClient implements AutoCloseable {
             }
             Reply reply = request.replyOf(body.is("ok") ? body.with("type", success) : body);
             if (reply.answer() != null
-                    && !request.function().equals("generate")
-                    && hasNumberAsText(reply.answer().value())) {
+                    && !hasOnlyIntegers(request, reply.answer().value())) {
                 throw new IllegalArgumentException(
-                        "expected numbers, but found one in quotation marks: convert what the server returns");
+                        "expected integers without quotation marks, or null for a missing key: convert what the server returns");
             }
             return reply;
         } catch (IllegalArgumentException wrong) {
@@ -137,11 +136,18 @@ final class AttachedClient implements AutoCloseable {
         }
     }
 
-    /** Such a value would equal none that was written, and the servers would be accused of it. */
-    private static boolean hasNumberAsText(@Nullable Object value) {
+    /** Any other value would equal none that was written, and the servers would be accused of it. */
+    private static boolean hasOnlyIntegers(NodeRequest request, @Nullable Object result) {
+        if (request.function().equals("txn") && result instanceof List<?> steps) {
+            return steps.stream().allMatch(step -> step instanceof List<?> parts && isIntegers(parts.getLast()));
+        }
+        return request.function().equals("generate") || isIntegers(result);
+    }
+
+    private static boolean isIntegers(@Nullable Object value) {
         return value instanceof List<?> list
-                ? list.stream().anyMatch(AttachedClient::hasNumberAsText)
-                : value instanceof String text && text.matches("-?\\d+\\s*");
+                ? list.stream().allMatch(Long.class::isInstance)
+                : value == null || value instanceof Long;
     }
 
     private Reply replace(Exception failure) {

@@ -95,7 +95,7 @@ final class SystemFaults implements OwnFaults {
                 cutting.add(nemesis);
             } else if (nemesis.equals(step.nemesis())
                     && !(step.fault() instanceof Fault.Restart)
-                    && (!isOfClocks(step.fault()) || servers.ids().stream().anyMatch(this::obeysFaketime))) {
+                    && (!isOfClocks(step.fault()) || obeyFaketime())) {
                 hit(nemesis);
             }
         });
@@ -115,14 +115,16 @@ final class SystemFaults implements OwnFaults {
         }
     }
 
-    /** Whether the last process of each of a server's commands has loaded libfaketime, and is no program of Go. */
-    private boolean obeysFaketime(long server) {
-        var processes = servers.processesOf(server).stream()
-                .flatMap(process -> process.own().reversed().stream().limit(1))
+    /** Whether all processes of the servers have loaded libfaketime, and none is a program of Go. */
+    private boolean obeyFaketime() {
+        var processes = servers.ids().stream()
+                .flatMap(id -> servers.processesOf(id).stream())
+                .flatMap(process -> process.own().stream())
                 .toList();
         return !processes.isEmpty()
                 && processes.stream()
-                        .allMatch(process -> has(process, "maps", "libfaketime") && !has(process, "exe", OF_GO));
+                        .allMatch(process -> (has(process, "maps", "libfaketime") && !has(process, "exe", OF_GO))
+                                || !process.isAlive());
     }
 
     private static boolean has(ProcessHandle process, String file, String text) {

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.PlainJson;
@@ -25,10 +26,12 @@ import io.raftkv.jepsen.system.SystemClient;
 import io.raftkv.jepsen.system.SystemDescription;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a described system, in real time. The time of its history and logs is 0 when the clients begin. */
@@ -69,6 +73,10 @@ final class SystemRun implements World, Retelling {
     private final AtomicReference<@Nullable RuntimeException> failureOfClient = new AtomicReference<>();
     private volatile long begun = System.nanoTime();
     private volatile boolean isOver;
+    private boolean hasWrittenAgain;
+
+    /** The servers that answered the latest final reads. */
+    private Set<String> answering = Set.of();
 
     SystemRun(SystemWorld world, Plan plan, Consumer<String> progress, TempDirectory temp) {
         this.world = world;
@@ -211,7 +219,13 @@ final class SystemRun implements World, Retelling {
     public void runClientsAndFaults() {
         TestSpec spec = plan.spec();
         begun = System.nanoTime();
-        timer.start(plan.schedule(), step -> faults.count(step, onHit -> timer.inject(step, nemesis, recorder, onHit)));
+        timer.start(plan.schedule(), step -> {
+            try {
+                faults.count(step, onHit -> timer.inject(step, nemesis, recorder, onHit));
+            } catch (RuntimeException broken) {
+                timer.failed("the step '" + step + "' failed: " + broken.getMessage());
+            }
+        });
         for (int number = 0; number < spec.clients(); number++) {
             int client = number;
             var process = new ClientProcess(recorder, client, Operations.processesPerRound(spec.clients()));
@@ -262,6 +276,7 @@ final class SystemRun implements World, Retelling {
     public void checkRecovery(List<Finding> findings) {
         progress.accept("everything is healed; waiting for the final reads, " + ProcessRecovery.LIMIT.toSeconds()
                 + " s at most");
+        // The numbers of these processes follow those of the clients, and never meet them as both count up.
         int round = Operations.processesPerRound(plan.spec().clients());
         int count = plan.spec().nodes();
         var readers = IntStream.range(0, count)
@@ -283,7 +298,7 @@ final class SystemRun implements World, Retelling {
         findings.add(new Finding(
                 "recovery",
                 objection.isEmpty()
-                        ? new Verdict.Valid("the servers were ready again, and the final reads succeeded")
+                        ? new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded")
                         : new Verdict.Invalid(ProcessRecovery.LIMIT.toSeconds() + " s after the last fault was healed, "
                                 + objection)));
         var exits = servers.unexpectedExits();
@@ -301,14 +316,38 @@ final class SystemRun implements World, Retelling {
         if (!silence.isEmpty()) {
             return silence;
         }
-        boolean isAnswered = false;
+        for (int i = 0; i < readers.size() && !hasWrittenAgain; i++) {
+            hasWrittenAgain = perform(clients.get(i), readers.get(i), anyWrite());
+        }
+        if (!hasWrittenAgain) {
+            return "no server has accepted a write" + Examination.lastError(history());
+        }
+        var answered = new HashSet<String>();
         for (int i = 0; i < readers.size(); i++) {
             AttachedClient client = clients.get(i);
             ClientProcess reader = readers.get(i);
-            isAnswered |= workload.finalRequests(client.server()).stream()
-                    .allMatch(request -> perform(client, reader, request));
+            if (workload.finalRequests(client.server()).stream()
+                    .allMatch(request -> perform(client, reader, request))) {
+                answered.add(client.server());
+            }
         }
-        return isAnswered ? "" : "no server has answered all final reads" + Examination.lastError(history());
+        if (answered.isEmpty()) {
+            return "no server has answered all final reads" + Examination.lastError(history());
+        }
+        answering = answered;
+        return "";
+    }
+
+    /** A request that changes something, and that a server which works does not refuse. */
+    private NodeRequest anyWrite() {
+        var random = new SplittableRandom(plan.spec().seed() + turns.get());
+        return Stream.generate(() -> next(0, random))
+                .filter(request -> !Set.of("read", "cas").contains(request.function()))
+                .filter(request -> !(request.value() instanceof List<?> steps)
+                        || steps.stream()
+                                .anyMatch(step -> step instanceof List<?> parts && !"r".equals(parts.getFirst())))
+                .findFirst()
+                .orElseThrow();
     }
 
     private Verdict check() {
@@ -319,9 +358,21 @@ final class SystemRun implements World, Retelling {
         }
     }
 
+    /** A deposed leader may answer once with old data, and then no more. That read was not final. */
     @Override
     public History history() {
-        return recorder.history();
+        return new History(recorder.history().events().stream()
+                .map(event -> event.function().equals("final-read") && !answering.contains(event.key())
+                        ? new Event(
+                                event.timeNanos(),
+                                event.process(),
+                                event.type(),
+                                "read",
+                                event.key(),
+                                event.value(),
+                                event.error())
+                        : event)
+                .toList());
     }
 
     @Override

@@ -28,22 +28,6 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     /** The name of the finding that says which faults took effect. */
     public static final String FAULTS = "faults";
 
-    /** Clocks are not among them, because libfaketime stalls some programs and does not reach others. */
-    private static final List<String> USUAL_FAULTS = List.of(
-            "partition",
-            "primaries",
-            "partition-one",
-            "partition-half",
-            "majorities-ring",
-            "bridge",
-            "one-way",
-            "flapping",
-            "kill",
-            "pause",
-            "restart",
-            "rolling-restart",
-            "kill-all");
-
     /** A leader that is cut off, one that wakes up deposed, and a follower that falls behind or a server that forgets. */
     private static final List<List<String>> OPENING =
             List.of(List.of("primaries"), List.of("pause"), List.of("kill", "partition-one"));
@@ -83,7 +67,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
 
     /** The test of a seed in a search. The first three of each eight seeds have the faults that most often show something. */
     public TestSpec draw(long seed) {
-        var names = new ArrayList<>(system.faults().isEmpty() ? USUAL_FAULTS : system.faults());
+        var names = new ArrayList<>(system.faults().isEmpty() ? SystemFile.USUAL_FAULTS : system.faults());
         if (system.faults().isEmpty() && system.leader() == null) {
             names.remove("primaries");
         }

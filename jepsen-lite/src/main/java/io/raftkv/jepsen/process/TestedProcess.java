@@ -60,6 +60,7 @@ record TestedProcess(Process process, boolean isWrapped) {
     /** Sends SIGKILL and waits for the end. */
     void kill() {
         List<ProcessHandle> own = own();
+        signalGroup("KILL", own);
         own.forEach(ProcessHandle::destroyForcibly);
         try {
             if (!process.waitFor(SECONDS_TO_END, TimeUnit.SECONDS)) {
@@ -84,17 +85,26 @@ record TestedProcess(Process process, boolean isWrapped) {
         signal("CONT");
     }
 
+    /** Behind the wrappers, the program has a process group of its own, in which its orphans stay. */
+    private void signalGroup(String name, List<ProcessHandle> own) {
+        if (isWrapped && !own.isEmpty() && !Thread.currentThread().isInterrupted()) {
+            Shell.run("sh", "-c", "kill -s " + name + " -- -" + own.getFirst().pid() + "; true");
+        }
+    }
+
     private void signal(String name) {
+        signalGroup(name, own());
         String ids = own().stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
         if (!ids.isEmpty()) {
             // One of them may have ended in the meantime.
-            Shell.run("sh", "-c", "for id in " + ids + "; do kill -s " + name + " $id || ! ps -p $id; done");
+            Shell.run("sh", "-c", "for id in " + ids + "; do kill -s " + name + " $id || ! kill -s 0 $id; done");
         }
     }
 
     /** The living processes of the program itself, parents first. Wrappers may belong to root, and would pass a pause on. */
     List<ProcessHandle> own() {
-        while (process.isAlive()) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_TO_END);
+        while (process.isAlive() && System.nanoTime() - end < 0) {
             var all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
                     .toList();
             List<ProcessHandle> own = !isWrapped

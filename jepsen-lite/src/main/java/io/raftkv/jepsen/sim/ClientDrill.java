@@ -165,6 +165,14 @@ final class ClientDrill {
                 .orElseThrow();
     }
 
+    /** The lowest one. */
+    long lowestRevision() {
+        return drilled.cluster().ids().stream()
+                .mapToLong(drilled.servers()::revisionOf)
+                .min()
+                .orElseThrow();
+    }
+
     /** A key as the leader has it now. */
     Optional<io.raftkv.client.proto.mvccpb.KeyValue> stored(String key) {
         return drilled.servers().read(drilled.leader(), Etcd.get(key)).stream()

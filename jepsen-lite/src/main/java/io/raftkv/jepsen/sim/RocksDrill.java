@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RocksDrill {
     private static final byte[] ALPHABET = {0, 1, 'a', (byte) 0xff};
+    private static final long ROOM_BYTES = 1L << 30;
     private static final long ID = 7;
 
     /** Has the keys of {@link #ID}, and must not be affected by it. */
@@ -89,6 +90,9 @@ final class RocksDrill {
             } catch (StorageException impossible) {
                 return new Verdict.Unknown(String.valueOf(impossible.getMessage()));
             }
+            if (temp.path().toFile().getUsableSpace() < ROOM_BYTES) {
+                return new Verdict.Unknown("the drill needs 1 GiB of free space for temporary files");
+            }
             int crashes = 0;
             for (boolean isShared : List.of(false, true)) {
                 var drill =
@@ -121,15 +125,14 @@ final class RocksDrill {
                 write(store, model, possible::add);
                 store.flush();
                 promised("a flush");
-                write(store, model, possible::add);
-                for (Space space : Space.values()) {
+                for (int count = 0; count < 50; count++) {
+                    Space space = anySpace();
                     byte[] key = bytes();
-                    byte[] durable = store.getDurable(space, key);
                     require(
-                            possible.stream()
-                                    .anyMatch(state -> durable == null || state.contains(entry(space, key, durable))),
-                            "getDurable returns a value that the key has not had since the last flush");
+                            Arrays.equals(store.getDurable(space, key), model.get(space, key)),
+                            "a value does not count as durable after a flush");
                 }
+                write(store, model, possible::add);
                 install(store, round);
                 require(contents(neighbour).equals(contents(ofNeighbour)), "a snapshot has changed another store");
             }

@@ -46,6 +46,8 @@ final class WatchDrill {
 
     void begin() {
         write(WRITES, drill.random().nextInt(3) == 0 ? drill.random().nextInt(1, WRITES) : -1);
+        drill.atEnd(() ->
+                drill.require(changes.size() >= WRITES / 2, () -> "a cluster without faults has stopped writing"));
         var fates = List.of(
                 Fate.REFUSED,
                 Fate.resetAfterResponses(0),
@@ -106,6 +108,9 @@ final class WatchDrill {
 
         /** No change up to this revision may still be missing, apart from those that wait to be taken. */
         private long progress;
+
+        /** The watch cannot begin before this revision, even at the server that lags. */
+        private final long earliest = watch.startRevision() > 0 ? first : drill.lowestRevision();
 
         private @Nullable Throwable end;
 
@@ -170,9 +175,8 @@ final class WatchDrill {
                 requireUpTo(Long.MAX_VALUE, "has never delivered ");
             } else {
                 Throwable cause = end instanceof CompletionException ? end.getCause() : end;
-                long reached = delivered.isEmpty()
-                        ? watch.startRevision() - 1
-                        : delivered.getLast().revision();
+                long reached =
+                        delivered.isEmpty() ? earliest - 1 : delivered.getLast().revision();
                 drill.require(
                         cause instanceof HistoryCompactedException && compacted > Math.max(0, reached),
                         () -> this + " has ended without a reason: " + cause);

@@ -4,7 +4,6 @@ import io.raftkv.client.ctl.apply.YamlFile;
 import io.raftkv.client.ctl.apply.YamlValue;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.ConsistencyModel;
-import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.system.SystemDescription.Peers;
 import io.raftkv.jepsen.system.SystemDescription.Probe;
@@ -34,6 +33,34 @@ public final class SystemFile {
 
     /** The most servers of a test. */
     public static final int MAX_SERVERS = 9;
+
+    /** The faults of a search. Those of clocks are not among them, because libfaketime stalls some programs and does not reach others. */
+    public static final List<String> USUAL_FAULTS = List.of(
+            "partition",
+            "primaries",
+            "partition-one",
+            "partition-half",
+            "majorities-ring",
+            "bridge",
+            "one-way",
+            "flapping",
+            "kill",
+            "pause",
+            "restart",
+            "rolling-restart",
+            "kill-all");
+
+    private static final List<String> OTHER_FAULTS = List.of(
+            "clock-jump",
+            "clock-drift",
+            "clock-freeze",
+            "clock-strobe",
+            "slow-link",
+            "lossy-link",
+            "throttle",
+            "late-messages",
+            "backlog",
+            "none");
 
     private static final int MAX_PORTS = 16;
     private static final Pattern NAME = Pattern.compile("[\\w][\\w.-]*");
@@ -129,7 +156,7 @@ public final class SystemFile {
                 or("timeout", SystemFile::time, Duration.ofSeconds(2)),
                 workload,
                 or("consistency", claim -> consistency(claim, workload), ConsistencyModel.STRICT_SERIALIZABLE),
-                or("faults", SystemFile::faults, List.of()),
+                or("faults", this::faults, List.of()),
                 or("fault-interval", SystemFile::time, Duration.ofSeconds(5)),
                 or("proxies", YamlValue::truth, false));
     }
@@ -207,18 +234,16 @@ public final class SystemFile {
         return ConsistencyModel.STRICT_SERIALIZABLE;
     }
 
-    private static List<String> faults(YamlValue all) {
+    private List<String> faults(YamlValue all) {
         var names = new ArrayList<String>();
         for (YamlValue item : all.isList() ? all.list() : List.of(all)) {
             for (String name : item.word().strip().split("[\\s,+]+", -1)) {
-                checked(item, () -> {
-                    try {
-                        return Nemeses.parse(name);
-                    } catch (IllegalArgumentException unknown) {
-                        throw new IllegalArgumentException(
-                                "has the unknown fault '" + name + "'; jepsen-lite list shows all", unknown);
-                    }
-                });
+                if (!USUAL_FAULTS.contains(name) && !OTHER_FAULTS.contains(name)) {
+                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", USUAL_FAULTS)
+                            + ", " + String.join(", ", OTHER_FAULTS));
+                } else if (name.equals("primaries") && !fields.all().containsKey("leader")) {
+                    throw item.wrong("has primaries, for which the tester must know who leads: add leader");
+                }
                 names.add(name);
             }
         }
@@ -259,7 +284,9 @@ public final class SystemFile {
             throw value.wrong("begins with a variable, but runs without a shell: put it under env");
         }
         // The set-up may still create a program in the directory of the server.
-        if (!words.getFirst().matches("\\$\\{(dir|data)}.*") && !exists(program)) {
+        boolean hasOwnPath =
+                or("env", YamlValue::entries, Map.<String, YamlValue>of()).containsKey("PATH");
+        if (!hasOwnPath && !words.getFirst().matches("\\$\\{(dir|data)}.*") && !exists(program)) {
             throw value.wrong("names the program '" + program + "', which "
                     + (program.contains("/")
                             ? "is no executable file, seen from the directory of this file: build it, or correct the path"

@@ -135,7 +135,8 @@ class SystemIT {
             Connecting...                    | print a JSON object
             {"type": "done"}                 | expected "ok", "fail" or "info"
             {"type": "ok"}                   | that field is missing
-            {"type": "ok", "value": "4"}     | one in quotation marks
+            {"type": "ok", "value": "4"}     | integers without quotation marks
+            {"type": "ok", "value": ""}      | or null for a missing key
             """)
     void aClientThatBreaksTheProtocolAccusesNoServer(String answer, String message) throws IOException {
         Files.writeString(directory.resolve("answer"), answer + "\n");
@@ -145,6 +146,31 @@ class SystemIT {
         assertThat(printed.status()).isEqualTo(2);
         assertThat(printed.text()).contains("the client of n", message);
         assertThat(report("junit.xml")).contains("errors=\"1\"");
+    }
+
+    @Test
+    void aSystemWhoseCasNeverSucceedsIsNotGood() throws IOException {
+        Path file = system(CLIENT, "");
+        Path server = directory.resolve("server.py");
+        Files.writeString(server, Files.readString(server).replace(" and values.get(key) != request[\"from\"]", ""));
+
+        Printed printed = run(file, "1000ms pause start pause S3\n");
+
+        assertThat(printed.status()).as(printed.text()).isEqualTo(2);
+        assertThat(printed.text()).contains("requests of the type cas succeeded");
+    }
+
+    @Test
+    void aKillReachesProcessesWhoseParentHasEnded() throws IOException {
+        Path file = system(CLIENT, "");
+        // The port is only free for the restart if the orphan is gone.
+        Files.writeString(directory.resolve("start.sh"), "(\"$@\" &); exec sleep 1000");
+        Files.writeString(file, Files.readString(file).replace("start: ", "start: sh start.sh "));
+
+        Printed printed = run(file, "1000ms kill start kill S3\n");
+
+        assertThat(printed.status()).as(printed.text()).isZero();
+        assertThat(report("logs/n3.log")).doesNotContain("Address already in use");
     }
 
     @Test

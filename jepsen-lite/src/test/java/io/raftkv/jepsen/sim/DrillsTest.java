@@ -52,7 +52,11 @@ class DrillsTest {
     /** A drill ends early if a change is lost with the leader. */
     private static Stream<String> memberDrills(UnaryOperator<Object> misunderstanding) {
         return LongStream.rangeClosed(1, 8)
-                .mapToObj(seed -> new MemberDrill(ground(seed, misunderstanding), new SplittableRandom(seed)).run())
+                .mapToObj(seed -> new MemberDrill(
+                                ground(seed, misunderstanding),
+                                new SplittableRandom(seed),
+                                /* asksLeader= */ seed % 2 == 0)
+                        .run())
                 .flatMap(wrong -> wrong.stream());
     }
 

@@ -83,6 +83,7 @@ class SystemFileTest {
             files: {../up: text}            | is no plain name
             consistency: serializable       | checks 'linearizable'
             faults: [kill, partitions]      | unknown fault 'partitions'
+            faults: primaries               | add leader
             timeout: 5                      | such as 5s
             workload: g-set                 | has workload twice
             """)
