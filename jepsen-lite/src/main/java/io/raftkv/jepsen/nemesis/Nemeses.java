@@ -25,6 +25,9 @@ public final class Nemeses {
     /** The name of a nemesis that cuts off one leader after the other. It is made for programs, and is not in the list. */
     public static final String FLAPPING_PRIMARIES = FlappingPrimaries.NAME;
 
+    /** The name of a nemesis that pauses each leader. It is made for described systems, and is not in the list. */
+    public static final String PAUSE_PRIMARIES = "pause-primaries";
+
     private static final Fault HEAL_NETWORK = new Fault.HealNetwork();
     private static final Fault RESTART = new Fault.Restart(Target.Group.ALL);
     private static final List<Fault> HEAL_DISKS = List.of(new Fault.HealDisk(Target.Group.ALL), RESTART);
@@ -216,6 +219,9 @@ public final class Nemeses {
     private static Nemesis named(String name) {
         if (name.equals(ANY_PARTITION)) {
             return new Strikes(name, "a partition of any kind", Nemeses::anyPartition);
+        } else if (name.equals(PAUSE_PRIMARIES)) {
+            return servers(
+                    name, "each leader is paused", any -> new Fault.Pause(Target.Group.LEADERS), Fault.Resume::new);
         }
         return Stream.of(ALL, ofKeyspaces(), OF_PROCESSES, List.<Nemesis>of(new FlappingPrimaries()))
                 .flatMap(List::stream)

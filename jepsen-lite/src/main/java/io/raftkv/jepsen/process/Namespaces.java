@@ -159,12 +159,11 @@ final class Namespaces {
 
     /** The same launch inside, as the tester's user. {@code network} is as in {@link #administer}. */
     Launch inside(@Nullable Path network, Launch launch) {
-        List<String> asUser =
-                switch (privilege) {
-                    case ROOT -> List.of();
-                    case USER_NAMESPACE -> List.of("unshare", "--user", "--map-user=" + user, "--map-group=" + group);
-                    case SUDO -> List.of("setpriv", "--reuid=" + user, "--regid=" + group, "--init-groups");
-                };
+        List<String> asUser = switch (privilege) {
+            case ROOT -> List.of();
+            case USER_NAMESPACE -> List.of("unshare", "--user", "--map-user=" + user, "--map-group=" + group);
+            case SUDO -> List.of("setpriv", "--reuid=" + user, "--regid=" + group, "--init-groups");
+        };
         // The variables are not meant for the wrappers, and sudo would remove some.
         var variables = new TreeMap<String, String>();
         for (String name : List.of("PATH", "HOME", "USER", "LD_LIBRARY_PATH", "PYTHONPATH")) {

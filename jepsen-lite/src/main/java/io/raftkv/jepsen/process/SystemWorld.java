@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Plan;
@@ -30,7 +31,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
 
     /** A leader that is cut off, one that wakes up deposed, and a follower that falls behind or a server that forgets. */
     private static final List<List<String>> OPENING =
-            List.of(List.of("primaries"), List.of("pause"), List.of("kill", "partition-one"));
+            List.of(List.of("primaries"), List.of(Nemeses.PAUSE_PRIMARIES), List.of("kill", "partition-one"));
 
     private static final int SEEDS_PER_OPENING = 8;
     private static final int MOST_FAULTS = 2;

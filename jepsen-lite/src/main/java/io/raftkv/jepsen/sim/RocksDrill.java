@@ -238,13 +238,12 @@ final class RocksDrill {
             boolean isOnEntry = false;
             for (int moves = 0; moves < 10; moves++) {
                 byte[] target = bytes();
-                Predicate<Cursor> move =
-                        switch (random.nextInt(isOnEntry ? 6 : 2)) {
-                            case 0 -> cursor -> cursor.seek(target);
-                            case 1 -> cursor -> cursor.seekBackward(target);
-                            case 2, 3 -> Cursor::next;
-                            default -> Cursor::previous;
-                        };
+                Predicate<Cursor> move = switch (random.nextInt(isOnEntry ? 6 : 2)) {
+                    case 0 -> cursor -> cursor.seek(target);
+                    case 1 -> cursor -> cursor.seekBackward(target);
+                    case 2, 3 -> Cursor::next;
+                    default -> Cursor::previous;
+                };
                 isOnEntry = move.test(other);
                 require(
                         move.test(one) == isOnEntry

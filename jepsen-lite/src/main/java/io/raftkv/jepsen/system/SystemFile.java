@@ -4,6 +4,7 @@ import io.raftkv.client.ctl.apply.YamlFile;
 import io.raftkv.client.ctl.apply.YamlValue;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.ConsistencyModel;
+import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.run.NodeProgram;
 import io.raftkv.jepsen.system.SystemDescription.Peers;
 import io.raftkv.jepsen.system.SystemDescription.Probe;
@@ -46,6 +47,7 @@ public final class SystemFile {
             "flapping",
             "kill",
             "pause",
+            Nemeses.PAUSE_PRIMARIES,
             "restart",
             "rolling-restart",
             "kill-all");

@@ -106,25 +106,22 @@ record DeclarationFile(Path directory) {
 
     private static Permission permission(YamlValue entry) {
         var permission = entry.fields("type", "key", "range-end", "prefix", "from-key");
-        var type =
-                switch (permission.required("type").text().toLowerCase(Locale.ROOT)) {
-                    case "read" -> Permission.Type.READ;
-                    case "write" -> Permission.Type.WRITE;
-                    case "readwrite" -> Permission.Type.READWRITE;
-                    default -> throw permission.required("type").wrong("must be read, write or readwrite");
-                };
+        var type = switch (permission.required("type").text().toLowerCase(Locale.ROOT)) {
+            case "read" -> Permission.Type.READ;
+            case "write" -> Permission.Type.WRITE;
+            case "readwrite" -> Permission.Type.READWRITE;
+            default -> throw permission.required("type").wrong("must be read, write or readwrite");
+        };
         String keys =
                 String.join(" ", permission.all().keySet().stream().sorted().toList());
-        var range =
-                switch (keys) {
-                    case "key type" -> KeyRange.of(permission.required("key").word());
-                    case "prefix type" ->
-                        KeyRange.prefix(permission.required("prefix").text());
-                    case "from-key type" ->
-                        KeyRange.from(bytes(permission.required("from-key").text()));
-                    case "key range-end type" -> between(permission.required("key"), permission.required("range-end"));
-                    default -> throw entry.wrong("needs one of key, key with range-end, prefix and from-key");
-                };
+        var range = switch (keys) {
+            case "key type" -> KeyRange.of(permission.required("key").word());
+            case "prefix type" -> KeyRange.prefix(permission.required("prefix").text());
+            case "from-key type" ->
+                KeyRange.from(bytes(permission.required("from-key").text()));
+            case "key range-end type" -> between(permission.required("key"), permission.required("range-end"));
+            default -> throw entry.wrong("needs one of key, key with range-end, prefix and from-key");
+        };
         return new Permission(type, range);
     }
 
