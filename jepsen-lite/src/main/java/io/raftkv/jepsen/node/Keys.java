@@ -37,6 +37,11 @@ final class Keys {
                 : first + turn.random().nextInt(count);
     }
 
+    /** The key that has been in use for longest, so that a stale copy most likely lacks one of its writes. */
+    long mostWritten(NodeWorkload.Turn turn) {
+        return turn.number() / turnsPerKey;
+    }
+
     /** The keys that were written last. */
     List<Long> latest() {
         return written.reversed().stream().limit((long) count + READ_AT_THE_END).toList();

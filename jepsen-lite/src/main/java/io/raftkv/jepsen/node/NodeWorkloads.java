@@ -262,7 +262,7 @@ public final class NodeWorkloads {
 
         @Override
         public NodeRequest nextOfReader(Turn turn) {
-            return read(keys.toRead(turn));
+            return read(keys.mostWritten(turn));
         }
 
         private static NodeRequest read(long key) {

@@ -242,12 +242,12 @@ final class SystemRun implements World, Retelling {
     }
 
     /**
-     * At a server that is cut off, each client is soon stuck in a write, and none would see a stale register. So the last client of
-     * each server only reads, if the server has others.
+     * At a server that is cut off, each client is soon stuck in a write, and none would see a stale register. So every second client
+     * of each server only reads.
      */
     private NodeRequest next(int client, RandomGenerator random) {
         TestSpec spec = plan.spec();
-        boolean onlyReads = client >= Math.max(spec.nodes(), spec.clients() - spec.nodes());
+        boolean onlyReads = client / spec.nodes() % 2 == 1;
         var turn = new NodeWorkload.Turn(client, turns.getAndIncrement(), random);
         synchronized (workload) {
             return onlyReads ? workload.nextOfReader(turn) : workload.next(turn);
