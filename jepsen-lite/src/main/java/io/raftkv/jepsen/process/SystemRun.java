@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,8 @@ final class SystemRun implements World, Retelling {
 
     private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(500);
     private static final Duration TIME_TO_SPEAK = Duration.ofSeconds(10);
+
+    private static final int MOST_NAMED = 4;
 
     private final SystemWorld world;
     private final Plan plan;
@@ -69,6 +73,7 @@ final class SystemRun implements World, Retelling {
 
     private final List<ClientProcess> processes = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final Map<Integer, String> serverOfProcess = new ConcurrentHashMap<>();
     private final AtomicLong turns = new AtomicLong();
     private final AtomicReference<@Nullable RuntimeException> failureOfClient = new AtomicReference<>();
     private volatile long begun = System.nanoTime();
@@ -254,7 +259,8 @@ final class SystemRun implements World, Retelling {
         }
     }
 
-    private static boolean perform(AttachedClient client, ClientProcess process, NodeRequest request) {
+    private boolean perform(AttachedClient client, ClientProcess process, NodeRequest request) {
+        serverOfProcess.put(process.number(), client.server());
         process.invoke(request);
         Reply reply = client.ask(request);
         return process.complete(reply.answer(), reply.failure()) == EventType.OK;
@@ -388,7 +394,27 @@ final class SystemRun implements World, Retelling {
     @Override
     public void judge(Verdict tested, List<Finding> findings) {
         findings.add(new Finding("test", Examination.both(tested, NodeWorkloads.everyKindServed(history()))));
-        findings.add(new Finding(workload.checker().name(), check()));
+        findings.add(new Finding(workload.checker().name(), withServers(check())));
+    }
+
+    /** Says who was asked, and when, because the checkers know only processes and events. */
+    private Verdict withServers(Verdict verdict) {
+        if (!(verdict instanceof Verdict.Invalid(var explanation, var kinds, var named))) {
+            return verdict;
+        }
+        List<Event> events = history().events();
+        String servers = named.stream()
+                .map(events::get)
+                .filter(event -> event.type() == EventType.OK)
+                .limit(MOST_NAMED)
+                .map(event -> String.format(
+                        Locale.ROOT,
+                        "\n  %s answered process %d at %.3f s",
+                        serverOfProcess.get(event.process()),
+                        event.process(),
+                        event.timeNanos() / 1e9))
+                .collect(Collectors.joining());
+        return new Verdict.Invalid(explanation + servers, kinds, named);
     }
 
     @Override

@@ -105,7 +105,7 @@ class SystemIT {
         Printed printed = run(system(CLIENT, "env: {BUG: stale}"), SPLIT);
 
         assertThat(printed.status()).as(printed.text()).isEqualTo(1);
-        assertThat(printed.text()).contains("not linearizable", "again: ", "run --system ");
+        assertThat(printed.text()).contains("not linearizable", "n2 answered process", "again: ", "run --system ");
         assertThat(report("index.html")).contains("All logs on one time line", "&lt;b&gt;serving&lt;/b&gt; n3");
         assertThat(report("summary.md")).contains("<h3>violation: ", "not linearizable");
         var xml = DocumentBuilderFactory.newInstance()
