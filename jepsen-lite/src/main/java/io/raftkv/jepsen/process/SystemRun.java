@@ -53,6 +53,7 @@ final class SystemRun implements World, Retelling {
     private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(500);
     private static final Duration TIME_TO_SPEAK = Duration.ofSeconds(10);
 
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(10);
     private static final int MOST_NAMED = 4;
 
     private final SystemWorld world;
@@ -236,7 +237,15 @@ final class SystemRun implements World, Retelling {
             var process = new ClientProcess(recorder, client, Operations.processesPerRound(spec.clients()));
             var random = new SplittableRandom(spec.seed() * 1_000_003 + client);
             processes.add(process);
-            Runnable operation = () -> perform(clients.get(client), process, next(client, random));
+            Runnable operation = () -> {
+                // A deposed leader answers wrongly only in the first moment after a pause, and only a request that is
+                // younger
+                // than its successor's writes. So readers keep their connections, and ask just before it resumes.
+                while (onlyReads(client) && servers.staysPaused(client % spec.nodes() + 1) && !isOver) {
+                    ProcessRecovery.pause(BETWEEN_LOOKS);
+                }
+                perform(clients.get(client), process, next(client, random));
+            };
             threads.add(inBackground(
                     () -> ClientThread.pace(spec.rate() / (double) spec.clients(), random, () -> isOver, operation)));
         }
@@ -250,12 +259,14 @@ final class SystemRun implements World, Retelling {
      * At a server that is cut off, each client is soon stuck in a write, and none would see a stale register. So every second client
      * of each server only reads.
      */
+    private boolean onlyReads(int client) {
+        return client / plan.spec().nodes() % 2 == 1;
+    }
+
     private NodeRequest next(int client, RandomGenerator random) {
-        TestSpec spec = plan.spec();
-        boolean onlyReads = client / spec.nodes() % 2 == 1;
         var turn = new NodeWorkload.Turn(client, turns.getAndIncrement(), random);
         synchronized (workload) {
-            return onlyReads ? workload.nextOfReader(turn) : workload.next(turn);
+            return onlyReads(client) ? workload.nextOfReader(turn) : workload.next(turn);
         }
     }
 

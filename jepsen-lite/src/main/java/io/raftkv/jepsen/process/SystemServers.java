@@ -27,6 +27,9 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
     private static final Duration READY_PATIENCE = Duration.ofSeconds(10);
     private static final Duration LEADER_PATIENCE = Duration.ofSeconds(3);
 
+    /** The time in which clients that have waited for the end of a pause send their requests. */
+    private static final Duration BEFORE_RESUMING = Duration.ofMillis(150);
+
     /** One start of a server. */
     private record Incarnation(List<TestedProcess> processes, List<Thread> readers, AtomicBoolean hasLoggedReady) {}
 
@@ -159,8 +162,14 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
     @Override
     public synchronized void resume(long id) {
         if (paused.remove(id)) {
+            ProcessRecovery.pause(BEFORE_RESUMING);
             processesOf(id).forEach(TestedProcess::resume);
         }
+    }
+
+    /** Whether a server is paused, and not about to resume. Any thread may ask. */
+    boolean staysPaused(long id) {
+        return paused.contains(id);
     }
 
     /** None if the server does not run. */
