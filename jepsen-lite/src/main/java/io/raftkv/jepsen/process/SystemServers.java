@@ -27,8 +27,8 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
     private static final Duration READY_PATIENCE = Duration.ofSeconds(10);
     private static final Duration LEADER_PATIENCE = Duration.ofSeconds(3);
 
-    /** The time in which clients that have waited for the end of a pause send their requests. */
-    private static final Duration BEFORE_RESUMING = Duration.ofMillis(150);
+    /** The time in which readers get their last answers before a pause, and send their next requests before its end. */
+    private static final Duration FOR_READERS = Duration.ofMillis(150);
 
     /** One start of a server. */
     private record Incarnation(List<TestedProcess> processes, List<Thread> readers, AtomicBoolean hasLoggedReady) {}
@@ -154,20 +154,24 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
 
     @Override
     public synchronized boolean pause(long id) {
+        if (!running.containsKey(id) || !paused.add(id)) {
+            return false;
+        }
+        ProcessRecovery.pause(FOR_READERS);
         machines.watchdog().update();
         processesOf(id).forEach(TestedProcess::pause);
-        return running.containsKey(id) && paused.add(id);
+        return true;
     }
 
     @Override
     public synchronized void resume(long id) {
         if (paused.remove(id)) {
-            ProcessRecovery.pause(BEFORE_RESUMING);
+            ProcessRecovery.pause(FOR_READERS);
             processesOf(id).forEach(TestedProcess::resume);
         }
     }
 
-    /** Whether a server is paused, and not about to resume. Any thread may ask. */
+    /** Whether a server is paused or about to be, and not about to resume. Any thread may ask. */
     boolean staysPaused(long id) {
         return paused.contains(id);
     }

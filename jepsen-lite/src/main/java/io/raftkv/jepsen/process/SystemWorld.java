@@ -29,9 +29,9 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     /** The name of the finding that says which faults took effect. */
     public static final String FAULTS = "faults";
 
-    /** A leader that is cut off, one that wakes up deposed, and a follower that falls behind or a server that forgets. */
+    /** A leader that is cut off, one that wakes up deposed, and the same with a server that forgets. */
     private static final List<List<String>> OPENING =
-            List.of(List.of("primaries"), List.of(Nemeses.PAUSE_PRIMARIES), List.of("kill", "partition-one"));
+            List.of(List.of("primaries"), List.of(Nemeses.PAUSE_PRIMARIES), List.of("kill", Nemeses.PAUSE_PRIMARIES));
 
     private static final int SEEDS_PER_OPENING = 8;
     private static final int MOST_FAULTS = 2;
