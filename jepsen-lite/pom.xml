@@ -226,7 +226,7 @@
           <groups>
             <group>
               <title>Test</title>
-              <packages>io.raftkv.jepsen:io.raftkv.jepsen.junit:io.raftkv.jepsen.run:io.raftkv.jepsen.sim:io.raftkv.jepsen.process:io.raftkv.jepsen.node:io.raftkv.jepsen.workload:io.raftkv.jepsen.nemesis:io.raftkv.jepsen.shrink:io.raftkv.jepsen.report:io.raftkv.jepsen.history:io.raftkv.jepsen.model:io.raftkv.jepsen.checker:io.raftkv.jepsen.trace</packages>
+              <packages>io.raftkv.jepsen:io.raftkv.jepsen.junit:io.raftkv.jepsen.run:io.raftkv.jepsen.sim:io.raftkv.jepsen.process:io.raftkv.jepsen.system:io.raftkv.jepsen.node:io.raftkv.jepsen.workload:io.raftkv.jepsen.nemesis:io.raftkv.jepsen.shrink:io.raftkv.jepsen.report:io.raftkv.jepsen.history:io.raftkv.jepsen.model:io.raftkv.jepsen.checker:io.raftkv.jepsen.trace</packages>
             </group>
             <group>
               <title>Learn</title>
