@@ -30,7 +30,7 @@ class ManualIT {
     private static final Set<String> OTHER_FLAGS =
             Set.of(("--auth-jwt-token --cors --debug --discovery-srv --keepalive-time"
                             + " --max-recv-bytes --no-block --peer-crl-file --print --progress-notify --storage.tsdb.retention.time --stream"
-                            + " --enable-native-access --sun-misc-unsafe-memory-access")
+                            + " --privileged --enable-native-access --sun-misc-unsafe-memory-access")
                     .split(" ", -1));
 
     private static Programs programs;

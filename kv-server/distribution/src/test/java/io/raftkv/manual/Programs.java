@@ -48,7 +48,7 @@ final class Programs {
         }
         add("cluster", create("server.localcluster.ClusterCommand"));
         add("jepsen-lite", create("jepsen.command.JepsenLite"));
-        for (String name : List.of("List", "Run", "Explore", "Replay", "Shrink", "Check", "Lesson")) {
+        for (String name : List.of("List", "Run", "Init", "Explore", "Replay", "Shrink", "Check", "Lesson")) {
             addSubcommand("jepsen-lite", create("jepsen.command." + name + "Command"));
         }
         addSubcommand("jepsen-lite", create("jepsen.report.ServeCommand"));
