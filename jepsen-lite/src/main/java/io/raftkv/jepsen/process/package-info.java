@@ -5,6 +5,9 @@
  * themselves, which run a {@link io.raftkv.jepsen.process.Program}. {@link io.raftkv.jepsen.process.ClientThread}s
  * then perform the workload while {@link io.raftkv.jepsen.process.ProcessNemesis} carries out the schedule. A search
  * takes its tests from {@link io.raftkv.jepsen.process.ProcessDraw}.
+ *
+ * <p>Servers that a file describes use the same network and nemesis. For those, start with
+ * {@link io.raftkv.jepsen.process.SystemWorld}.
  */
 @NullMarked
 package io.raftkv.jepsen.process;

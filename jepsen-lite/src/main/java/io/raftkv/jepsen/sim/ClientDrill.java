@@ -91,7 +91,7 @@ final class ClientDrill {
     }
 
     /**
-     * With the small limits of other simulations, the follower that lags would fall behind by seconds and need snapshots. Requests
+     * With the small limits of other simulations, the follower that lags could fall behind by seconds and need snapshots. Requests
      * would then time out there, which would look like the library's fault.
      */
     private static Build withUsualLimits(Build build) {
