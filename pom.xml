@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.raftkv</groupId>
@@ -18,6 +19,18 @@
       <distribution>repo</distribution>
     </license>
   </licenses>
+  <!-- Maven Central asks for these. .ci/release puts the repository in place of OWNER/raft-kv. -->
+  <url>https://github.com/OWNER/raft-kv</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <url>https://github.com/OWNER/raft-kv</url>
+    <connection>scm:git:https://github.com/OWNER/raft-kv.git</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>The raft-kv project</name>
+      <url>https://github.com/OWNER/raft-kv</url>
+    </developer>
+  </developers>
 
   <modules>
     <module>raft-core/common</module>
@@ -42,6 +55,8 @@
     <raftkv.jdk>[21,)</raftkv.jdk>
 
     <protobuf.version>4.35.1</protobuf.version>
+    <!-- Generated code refuses an older protobuf than its generator, and the BOMs of frameworks pin older ones. -->
+    <protoc.version>4.29.3</protoc.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <grpc.version>1.85.1</grpc.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -375,7 +390,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.2</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protocVersion>${protoc.version}</protocVersion>
             <binaryMavenPlugins>
               <binaryMavenPlugin>
                 <groupId>io.grpc</groupId>

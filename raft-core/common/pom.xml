@@ -12,6 +12,7 @@
   </parent>
 
   <artifactId>raft-common</artifactId>
+  <name>raft-common</name>
   <description>What the library, the client and the server share: TLS from PEM files, name lookup, backoff and event loops.</description>
 
   <properties>

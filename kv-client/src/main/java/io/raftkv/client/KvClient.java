@@ -8,6 +8,7 @@ import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
+import io.raftkv.common.DependencyVersions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -51,6 +52,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     KvClient(KvClientConfig config, ClientEnvironment environment, boolean hasSession) {
+        DependencyVersions.check();
         this.config = config;
         this.connections = Connections.to(config, environment);
         this.sender = new RequestSender(connections, config.requestTimeout(), hasSession);

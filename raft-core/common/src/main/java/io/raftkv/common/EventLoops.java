@@ -5,14 +5,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -61,9 +58,12 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
         return new EventLoops(group("accept", 1), group("client", workers));
     }
 
+    @SuppressWarnings("deprecation") // their replacement is missing in Netty 4.1, which Spring Boot 3 and Quarkus pin
     private static EventLoopGroup group(String name, int threads) {
-        var handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers);
+        var factory = new DefaultThreadFactory(name, true);
+        return Epoll.isAvailable()
+                ? new io.netty.channel.epoll.EpollEventLoopGroup(threads, factory)
+                : new io.netty.channel.nio.NioEventLoopGroup(threads, factory);
     }
 
     /** The type of the sockets that connect. */

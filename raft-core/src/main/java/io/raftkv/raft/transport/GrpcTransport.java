@@ -5,6 +5,7 @@ import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.common.DependencyVersions;
 import io.raftkv.common.EventLoops;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.http2.Http2;
@@ -49,6 +50,7 @@ public final class GrpcTransport implements SharedTransport {
      * @param registry receives the meters, which the package description lists
      * @throws IllegalArgumentException if a file of {@link GrpcTransportConfig#security} cannot be used, with the field
      *     and the file
+     * @throws IllegalStateException if the class path has a version of Netty, gRPC or protobuf that cannot work
      */
     public GrpcTransport(GrpcTransportConfig config, MeterRegistry registry) {
         this(config, registry, HostLookup.SYSTEM);
@@ -56,6 +58,7 @@ public final class GrpcTransport implements SharedTransport {
 
     /** Uses another way to look up the addresses of peers. */
     GrpcTransport(GrpcTransportConfig config, MeterRegistry registry, HostLookup hosts) {
+        DependencyVersions.check();
         this.config = config;
         var tls = TlsContexts.of(config.security());
         var http2 = Http2.chosen();

@@ -13,6 +13,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.raftkv.common.DependencyVersions;
 import io.raftkv.common.EventLoops;
 import io.raftkv.common.HostResolver;
 import io.raftkv.common.Internal;
@@ -47,6 +48,7 @@ public final class PeerChannels {
      * @throws IllegalArgumentException if a file of {@code security} cannot be used, with the field and the file
      */
     public PeerChannels(PeerSecurity security) {
+        DependencyVersions.check();
         this.tls = TlsContexts.of(security);
     }
 
