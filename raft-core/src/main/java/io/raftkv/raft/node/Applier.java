@@ -69,7 +69,7 @@ final class Applier<R> implements LoopBody {
     /** Whether a snapshot was handed over and is not installed yet. */
     private volatile boolean isInstalling;
 
-    /** Whether the consensus loop has more entries and waits for room. */
+    /** Whether the consensus loop waits for the end of a batch. */
     private volatile boolean isAwaited;
 
     private final AtomicInteger waitingReaders = new AtomicInteger();
@@ -107,6 +107,11 @@ final class Applier<R> implements LoopBody {
         isAwaited = true;
         // A batch may have been applied just before isAwaited was set, without notifying the consensus loop.
         return unappliedBytes.get() <= maxBytesAhead;
+    }
+
+    /** Runs {@code onRoom} after the next batch, whether or not room is short. */
+    void reportNextBatch() {
+        isAwaited = true;
     }
 
     void apply(Batch<R> batch) {

@@ -1,5 +1,7 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.PersistentState;
@@ -28,6 +30,7 @@ final class ApplyQueue<R> {
     private final long self;
     private final Applier<R> applier;
     private final LogWriter writer;
+    private final Removals removals;
     private long handedOver;
     private boolean fetching;
 
@@ -42,12 +45,13 @@ final class ApplyQueue<R> {
 
     private long entriesSincePersisting;
 
-    ApplyQueue(Log log, long appliedIndex, long self, Applier<R> applier, LogWriter writer) {
+    ApplyQueue(Log log, long appliedIndex, long self, Applier<R> applier, LogWriter writer, Removals removals) {
         this.log = log;
         this.handedOver = appliedIndex;
         this.self = self;
         this.applier = applier;
         this.writer = writer;
+        this.removals = removals;
     }
 
     /**
@@ -105,6 +109,9 @@ final class ApplyQueue<R> {
         var waiting = new ArrayList<@Nullable CompletableFuture<R>>(entries.size());
         for (LogEntry entry : entries) {
             waiting.add(entry.proposer() == self ? requests.committed(entry) : null);
+            if (entry.type() == EntryType.CONFIGURATION) {
+                removals.committed(Configuration.decode(entry.payload()));
+            }
         }
         long bytes = LogEntry.sizeOf(entries);
         applier.apply(new Applier.Batch<>(entries, waiting, bytes));
@@ -117,6 +124,7 @@ final class ApplyQueue<R> {
     void beginInstall(long lastIncludedIndex) {
         installing = true;
         handedOver = lastIncludedIndex;
+        removals.logBeginsAnew();
     }
 
     /** The snapshot is installed. */

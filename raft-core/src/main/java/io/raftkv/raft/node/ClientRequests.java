@@ -55,6 +55,7 @@ final class ClientRequests<R> {
     private final PendingReads reads;
     private final PendingChanges changes = new PendingChanges();
     private final PendingTransfer transfer;
+    private boolean isRemoved;
 
     ClientRequests(
             RaftNodeConfig config, Raft raft, Environment environment, Applier<R> applier, Consumer<Input> step) {
@@ -110,7 +111,9 @@ final class ClientRequests<R> {
     void takeArrivals(long now, DiskSpace space) {
         arrivals.drainTo(drained);
         for (Arrival<R> arrival : drained) {
-            if (tooManyPending()) {
+            if (isRemoved) {
+                arrival.answer().completeExceptionally(removed());
+            } else if (tooManyPending()) {
                 arrival.answer().completeExceptionally(overloaded());
             } else {
                 take(arrival, now, space);
@@ -233,10 +236,26 @@ final class ClientRequests<R> {
     /** Fails all remaining requests. Called when the loop has stopped. */
     void stop() {
         refuseArrivals(stopped());
-        proposals.stop();
-        reads.stop();
-        changes.stop();
+        failPending(stopped());
         transfer.stop();
+    }
+
+    /** Called in each turn. While this server is removed, requests do not wait for a leader that will never answer. */
+    void setRemoved(boolean nowRemoved) {
+        if (nowRemoved && !isRemoved) {
+            failPending(removed());
+        }
+        isRemoved = nowRemoved;
+    }
+
+    private void failPending(RaftException.Stopped reason) {
+        proposals.stop(reason);
+        reads.stop(reason);
+        changes.stop(reason);
+    }
+
+    private RaftException.Removed removed() {
+        return new RaftException.Removed("server " + Long.toHexString(raft.self()) + " was removed from the cluster");
     }
 
     /** Fails the requests that arrived after the last turn. Any thread may call it once the node is closed. */
@@ -246,7 +265,7 @@ final class ClientRequests<R> {
         late.forEach(arrival -> arrival.answer().completeExceptionally(reason));
     }
 
-    static RaftException stopped() {
+    static RaftException.Stopped stopped() {
         return new RaftException.Stopped("the server stopped");
     }
 }

@@ -8,9 +8,7 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
-import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.RaftStorage;
-import io.raftkv.raft.transport.Transport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,6 +45,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final AnnouncedMembers members;
     private final Lag lag = new Lag();
     private final Participation participation;
+    private final Removals removals;
+    private final Listeners listeners;
     private final Loop loop;
     private final DurableLog log;
     private final Pacing pacing;
@@ -108,7 +108,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 metrics,
                 loop::wake,
                 onFailure);
-        this.applyQueue = new ApplyQueue<>(raft.log(), appliedIndex, raft.self(), applier, writer);
+        this.removals = new Removals(raft);
+        this.listeners = new Listeners(environment, raft, applier);
+        this.applyQueue = new ApplyQueue<>(raft.log(), appliedIndex, raft.self(), applier, writer, removals);
         this.snapshots = new SnapshotLoop<>(
                 stateMachine, applier, config.snapshots(), storage.freeSpace(), environment, this, metrics, onFailure);
         this.requests = new ClientRequests<>(config, raft, environment, applier, this::step);
@@ -121,6 +123,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 raft.self(),
                 raft.configuration(),
                 storage.participants(),
+                removals,
                 () -> status.hasEmptyLog(),
                 writer::submit,
                 loop::takeTurn,
@@ -144,19 +147,13 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         writer.start(loop::wake);
         snapshots.loop().start();
         loop.start();
-        participation.start(new Transport.Receiver() {
-            @Override
-            public void receive(Message message) {
-                if (inbox.offer(message)) {
-                    pacing.messageArrived(loop);
-                }
-            }
+        participation.start(this::receive, snapshots::receive);
+    }
 
-            @Override
-            public void receive(SnapshotPart part) {
-                snapshots.receive(part);
-            }
-        });
+    private void receive(Message message) {
+        if (inbox.offer(message)) {
+            pacing.messageArrived(loop);
+        }
     }
 
     /** Completes when this server may take part in the cluster; exceptionally if it must not. */
@@ -171,6 +168,11 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             loop.takeTurnAfterwards();
         }
         return taken;
+    }
+
+    void addListener(RaftListener listener) {
+        listeners.add(listener);
+        loop.wake();
     }
 
     /** Makes the state durable now, and then compacts the log. Any thread may call it. */
@@ -220,6 +222,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     /** Stops the loops in the order of the pipeline, and then fails all requests that are still waiting. */
     void close() {
         loop.close();
+        listeners.close();
         writer.close();
         snapshots.loop().close();
         applier.loop().close();
@@ -329,6 +332,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         participation.observe(raft.log().configuration(), raft.log().commitIndex());
         status = RaftStatus.of(raft, applier.appliedIndex());
         lag.observe(status.commitIndex(), status.appliedIndex(), now);
+        boolean isRemoved = removals.includesSelf();
+        requests.setRemoved(isRemoved);
+        listeners.observe(status, isRemoved);
         pacing.endTurn(now);
 
         return quiesces ? WHEN_WOKEN : Math.min(pacing.nextDeadline(raft.nextDeadline()), requests.nextDeadline());

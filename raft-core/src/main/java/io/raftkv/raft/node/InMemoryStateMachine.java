@@ -107,6 +107,11 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         inbox.discardUpTo(appliedIndex);
     }
 
+    /** The state that was passed to the constructor. Read it only in a {@linkplain RaftNode#query query}. */
+    public State<R> state() {
+        return state;
+    }
+
     @Override
     public long appliedIndex() {
         synchronized (memory) {

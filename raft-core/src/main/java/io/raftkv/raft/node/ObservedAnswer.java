@@ -1,6 +1,8 @@
 package io.raftkv.raft.node;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /** The future of a request. It carries the request's observer, so the queues need no place for one. */
 final class ObservedAnswer<T> extends CompletableFuture<T> {
@@ -16,6 +18,21 @@ final class ObservedAnswer<T> extends CompletableFuture<T> {
     /** The observer of the request with this future. */
     static RequestObserver observerOf(CompletableFuture<?> answer) {
         return answer instanceof ObservedAnswer<?> observed ? observed.observer : RequestObserver.NONE;
+    }
+
+    /** A future with the same outcome, which {@code executor} completes unless it rejects the task. */
+    static <T> CompletableFuture<T> completedOn(Executor executor, CompletableFuture<T> answer) {
+        var passedOn = new CompletableFuture<T>();
+        var unused = answer.whenComplete((result, failure) -> {
+            Runnable completion =
+                    failure == null ? () -> passedOn.complete(result) : () -> passedOn.completeExceptionally(failure);
+            try {
+                executor.execute(completion);
+            } catch (RejectedExecutionException e) {
+                completion.run();
+            }
+        });
+        return passedOn;
     }
 
     @Override

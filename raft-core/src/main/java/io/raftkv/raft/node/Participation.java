@@ -55,9 +55,10 @@ final class Participation implements Transport.Introductions {
     private final long self;
     private final Configuration configuration;
     private final Participants participants;
+    private final Removals removals;
     private final BooleanSupplier hasEmptyLog;
     private final Consumer<LogWriter.Job> writer;
-    private final Runnable onBeginning;
+    private final Runnable onNews;
     private final Consumer<Throwable> onFailure;
     private final CompletableFuture<Void> beginning = new CompletableFuture<>();
 
@@ -84,8 +85,8 @@ final class Participation implements Transport.Introductions {
      *
      * @param hasEmptyLog whether this server's log has never had an entry
      * @param writer the owner of the storage
-     * @param onBeginning called by the log writer when a new server may take part
-     * @param onFailure called if it must not
+     * @param onNews called when a new server may take part, or a peer says that this one was removed
+     * @param onFailure called if a new server must not take part
      */
     Participation(
             Transport transport,
@@ -93,17 +94,19 @@ final class Participation implements Transport.Introductions {
             long self,
             Configuration configuration,
             Participants participants,
+            Removals removals,
             BooleanSupplier hasEmptyLog,
             Consumer<LogWriter.Job> writer,
-            Runnable onBeginning,
+            Runnable onNews,
             Consumer<Throwable> onFailure) {
         this.transport = transport;
         this.self = self;
         this.configuration = configuration;
         this.participants = participants;
+        this.removals = removals;
         this.hasEmptyLog = hasEmptyLog;
         this.writer = writer;
-        this.onBeginning = onBeginning;
+        this.onNews = onNews;
         this.onFailure = onFailure;
         this.remindAt = now + remindEvery;
         if (!isNew() || !transport.introduces()) {
@@ -113,14 +116,14 @@ final class Participation implements Transport.Introductions {
     }
 
     /** Starts the transport. Messages are dropped, as a network would, until this server may take part. */
-    void start(Transport.Receiver receiver) {
+    void start(Consumer<Message> messages, Consumer<SnapshotPart> snapshotParts) {
 
         transport.start(
                 new Transport.Receiver() {
                     @Override
                     public void receive(Message message) {
                         if (hasBegun) {
-                            receiver.receive(message);
+                            messages.accept(message);
                         } else if (message instanceof AppendEntries) {
                             hearLeader(message.from());
                         }
@@ -129,7 +132,7 @@ final class Participation implements Transport.Introductions {
                     @Override
                     public void receive(SnapshotPart part) {
                         if (hasBegun) {
-                            receiver.receive(part);
+                            snapshotParts.accept(part);
                         }
                     }
                 },
@@ -220,6 +223,17 @@ final class Participation implements Transport.Introductions {
     }
 
     @Override
+    public boolean wasRemoved(long peer) {
+        return removals.includes(peer);
+    }
+
+    @Override
+    public void refusedAsRemoved(long peer) {
+        removals.hearOfOwn();
+        onNews.run();
+    }
+
+    @Override
     public void accepted(long peer, boolean emptyLog) {
         hear(peer, emptyLog ? Answer.NEW_HERE_AND_EMPTY_LOG : Answer.NEW_HERE);
     }
@@ -275,7 +289,7 @@ final class Participation implements Transport.Introductions {
             hasBegun = true;
             transport.introduceAgain();
             beginning.complete(null);
-            onBeginning.run();
+            onNews.run();
         }));
     }
 

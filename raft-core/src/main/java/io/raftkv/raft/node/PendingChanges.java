@@ -87,10 +87,10 @@ final class PendingChanges {
         }
     }
 
-    /** The node stops. */
-    void stop() {
-        giveUp(Long.MAX_VALUE, "the server stopped");
-        fail(held, Long.MAX_VALUE, ClientRequests.stopped());
+    /** The node stops, or was removed. */
+    void stop(RaftException.Stopped reason) {
+        giveUp(Long.MAX_VALUE, String.valueOf(reason.getMessage()));
+        fail(held, Long.MAX_VALUE, reason);
     }
 
     private void giveUp(long dueBy, String reason) {

@@ -187,13 +187,13 @@ final class PendingProposals<R> {
         });
     }
 
-    /** The node stops. */
-    void stop() {
+    /** The node stops, or was removed. */
+    void stop(RaftException.Stopped reason) {
         for (Pending<R> next : handed.values()) {
-            fail(next, new RaftException.OutcomeUnknown("the server stopped before the proposal was answered"));
+            fail(next, new RaftException.OutcomeUnknown(reason.getMessage() + " before the proposal was answered"));
         }
         for (Pending<R> next : held) {
-            fail(next, ClientRequests.stopped());
+            fail(next, reason);
         }
         handed.clear();
         held.clear();

@@ -127,11 +127,11 @@ final class PendingReads {
         size -= late;
     }
 
-    /** The node stops. */
-    void stop() {
+    /** The node stops, or was removed. */
+    void stop(RaftException.Stopped reason) {
         loseLeader();
         for (PendingRead read : waiting) {
-            read.answer().completeExceptionally(ClientRequests.stopped());
+            read.answer().completeExceptionally(reason);
         }
         waiting = new ArrayList<>();
         size = 0;

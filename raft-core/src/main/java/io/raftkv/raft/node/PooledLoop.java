@@ -34,6 +34,7 @@ final class PooledLoop extends SystemLoop {
     @Override
     public void start() {
         started = true;
+        Stalls.ALL.watch(this);
         callThread();
     }
 

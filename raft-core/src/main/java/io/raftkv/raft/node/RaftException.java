@@ -24,7 +24,7 @@ public abstract sealed class RaftException extends RuntimeException {
     public static final class NoLeader extends RaftException {
         private static final long serialVersionUID = 1;
 
-        NoLeader(String message) {
+        public NoLeader(String message) {
             super(message);
         }
     }
@@ -33,11 +33,11 @@ public abstract sealed class RaftException extends RuntimeException {
     public static final class OutcomeUnknown extends RaftException {
         private static final long serialVersionUID = 1;
 
-        OutcomeUnknown(String message) {
+        public OutcomeUnknown(String message) {
             super(message);
         }
 
-        OutcomeUnknown(String message, Throwable cause) {
+        public OutcomeUnknown(String message, Throwable cause) {
             super(message, cause);
         }
     }
@@ -46,7 +46,7 @@ public abstract sealed class RaftException extends RuntimeException {
     public static final class TimedOut extends RaftException {
         private static final long serialVersionUID = 1;
 
-        TimedOut(String message) {
+        public TimedOut(String message) {
             super(message);
         }
     }
@@ -55,7 +55,7 @@ public abstract sealed class RaftException extends RuntimeException {
     public static final class Overloaded extends RaftException {
         private static final long serialVersionUID = 1;
 
-        Overloaded(String message) {
+        public Overloaded(String message) {
             super(message);
         }
     }
@@ -64,7 +64,7 @@ public abstract sealed class RaftException extends RuntimeException {
     public static final class DiskFull extends RaftException {
         private static final long serialVersionUID = 1;
 
-        DiskFull(String message) {
+        public DiskFull(String message) {
             super(message);
         }
     }
@@ -75,7 +75,7 @@ public abstract sealed class RaftException extends RuntimeException {
 
         private final Refusal refusal;
 
-        ChangeRefused(Refusal refusal, String message) {
+        public ChangeRefused(Refusal refusal, String message) {
             super(message);
             this.refusal = refusal;
         }
@@ -90,21 +90,30 @@ public abstract sealed class RaftException extends RuntimeException {
     public static final class TransferFailed extends RaftException {
         private static final long serialVersionUID = 1;
 
-        TransferFailed(String message) {
+        public TransferFailed(String message) {
             super(message);
         }
     }
 
     /** The node has stopped or is stopping. The request had no effect. */
-    public static final class Stopped extends RaftException {
+    public static sealed class Stopped extends RaftException {
         private static final long serialVersionUID = 1;
 
-        Stopped(String message) {
+        public Stopped(String message) {
             super(message);
         }
 
-        Stopped(String message, @Nullable Throwable cause) {
+        public Stopped(String message, @Nullable Throwable cause) {
             super(message, cause);
+        }
+    }
+
+    /** The node was removed from its cluster. The request had no effect; use another server, and close this one. */
+    public static final class Removed extends Stopped {
+        private static final long serialVersionUID = 1;
+
+        public Removed(String message) {
+            super(message);
         }
     }
 }

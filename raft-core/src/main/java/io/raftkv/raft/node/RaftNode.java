@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread may call any method. Only {@link #start} and {@link #close} block.
  *
+ * <p>The node's own loops complete its futures. So an action that depends on one, as with {@code thenAccept}, must neither
+ * block nor close the node: the node would stand still, and logs the stack if it does. {@link #completeOn} lifts that rule.
+ *
  * @param <R> the state machine's result for a command
  */
 public final class RaftNode<R> implements AutoCloseable {
@@ -47,6 +51,9 @@ public final class RaftNode<R> implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failureCause = new AtomicReference<>();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Null if the node's loops complete the futures. */
+    private volatile @Nullable Executor callbacks;
 
     private RaftNode(
             RaftNodeConfig config, Environment environment, StateMachine<R> stateMachine, MeterRegistry registry) {
@@ -91,8 +98,8 @@ public final class RaftNode<R> implements AutoCloseable {
      *
      * @param command opaque; must not be changed afterwards
      * @return the result of this server's state machine, or a {@link RaftException}; after {@code OutcomeUnknown} the
-     *     command may still take effect. The future is completed by one of the node's loops, so dependent actions must
-     *     neither block nor close the node
+     *     command may still take effect. Dependent actions must neither block nor close the node, unless you have called
+     *     {@link #completeOn}
      * @throws IllegalArgumentException if the command is larger than {@link RaftNodeConfig#maxCommandBytes()}
      */
     public CompletableFuture<R> propose(ByteBuffer command) {
@@ -114,8 +121,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * reading the state afterwards is linearizable (D 6.4). All waiting reads share one round of messages to a
      * majority, and add no log entry.
      *
-     * @return the index that had to be applied, or a {@link RaftException}, never {@code OutcomeUnknown}. The future is
-     *     completed by one of the node's loops, so dependent actions must be quick and must not close the node
+     * @return the index that had to be applied, or a {@link RaftException}, never {@code OutcomeUnknown}. Dependent
+     *     actions must neither block nor close the node, unless you have called {@link #completeOn}
      */
     public CompletableFuture<Long> read() {
         return read(RequestObserver.NONE);
@@ -139,8 +146,7 @@ public final class RaftNode<R> implements AutoCloseable {
         var readable = new CompletableFuture<Long>();
         // Attached before the request is queued, so it runs on the applier, which completes every successful query.
         var answer = readable.thenApply(index -> question.get());
-        var unused = submit(new ClientRequests.Arrival.OfRead<>(readable, /* isQuery= */ true), readable);
-        return answer;
+        return submit(new ClientRequests.Arrival.OfRead<>(readable, /* isQuery= */ true), answer);
     }
 
     /**
@@ -150,7 +156,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * @return the configuration in force when the change is complete, or a {@link RaftException}: after {@code
      *     OutcomeUnknown} another leader may still complete the change; {@code ChangeRefused} gives the reason for a
      *     refusal. A server that {@linkplain MembershipChange.Step.Join joins} becomes a voter only later, when it has
-     *     caught up. The future is completed by one of the node's loops
+     *     caught up
      */
     public CompletableFuture<Configuration> changeMembers(MembershipChange change) {
         var answer = new CompletableFuture<Configuration>();
@@ -161,8 +167,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * Transfers the leadership (D 3.10). Proposals wait during the transfer and are sent to the new leader.
      *
      * @param target id of the new leader, which must be a voter, or 0 for the voter with the longest log
-     * @return the new leader, or {@link RaftException.TransferFailed}, also if this server is not the leader. The
-     *     future is completed by one of the node's loops
+     * @return the new leader, or {@link RaftException.TransferFailed}, also if this server is not the leader
      */
     public CompletableFuture<Long> transferLeadership(long target) {
         var answer = new CompletableFuture<Long>();
@@ -201,13 +206,29 @@ public final class RaftNode<R> implements AutoCloseable {
         boolean queued = consensus.take(request);
         boolean stopped = closing.get() || failureCause.get() != null;
         if (!queued) {
-            answer.completeExceptionally(
-                    stopped ? stopped() : consensus.requests().overloaded());
+            request.answer()
+                    .completeExceptionally(
+                            stopped ? stopped() : consensus.requests().overloaded());
         } else if (stopped) {
             // Requests that the loop has already taken may be in a log, so the loop answers them.
             consensus.requests().refuseArrivals(stopped());
         }
-        return answer;
+        Executor executor = callbacks;
+        return executor == null ? answer : ObservedAnswer.completedOn(executor, answer);
+    }
+
+    /**
+     * Lets an executor complete the futures of later proposals, reads, queries, changes and transfers, so that dependent
+     * actions may block. That costs a change of thread for each answer, and answers may overtake each other. If the
+     * executor rejects a task, the node's loop completes that future.
+     */
+    public void completeOn(Executor executor) {
+        callbacks = executor;
+    }
+
+    /** Tells a listener of the leader, the role, the term and the members, from now until the node is closed. */
+    public void addListener(RaftListener listener) {
+        consensus.addListener(listener);
     }
 
     private RaftException stopped() {

@@ -28,7 +28,7 @@ abstract sealed class SystemLoop implements Loop permits ThreadLoop, PooledLoop 
     /** How many turns another thread takes one after the other before it returns to its own work. */
     private static final int MAX_TURNS = 2;
 
-    private final String name;
+    final String name;
     private final LoopBody body;
     final LongSupplier clock;
 
@@ -43,6 +43,11 @@ abstract sealed class SystemLoop implements Loop permits ThreadLoop, PooledLoop 
 
     /** When the body must run again, as of the last turn. */
     volatile long deadline;
+
+    /** The thread that runs the body, if any, and the number of its turn. Only the holder of the turn writes them. */
+    volatile @Nullable Thread runner;
+
+    volatile long turns;
 
     volatile boolean started;
     volatile boolean closed;
@@ -120,18 +125,23 @@ abstract sealed class SystemLoop implements Loop permits ThreadLoop, PooledLoop 
     }
 
     /** Runs the body. The caller must hold the turn. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // the turn is a lock
     final void runOnce() {
         woken.set(false);
         if (closed) {
             return;
         }
         long now = clock.getAsLong();
+        turns = turns + 1;
+        runner = Thread.currentThread();
         try {
             deadline = body.run(now);
         } catch (RuntimeException | Error e) {
             deadline = now + AFTER_FAULT_NANOS;
             LOG.error(
                     "a loop failed and will run again in one second; this is a bug, please report it loop={}", name, e);
+        } finally {
+            runner = null;
         }
     }
 

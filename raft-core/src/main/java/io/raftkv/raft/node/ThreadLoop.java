@@ -22,6 +22,7 @@ final class ThreadLoop extends SystemLoop {
     @Override
     public void start() {
         started = true;
+        Stalls.ALL.watch(this);
         thread.start();
     }
 

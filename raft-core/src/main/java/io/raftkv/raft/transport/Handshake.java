@@ -105,6 +105,12 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
                         + " has taken part before, but this server has no data");
     }
 
+    /** The refusal for a sender whose removal is committed. */
+    Refusal removed(long from) {
+        var unknown = unknownPeer(from);
+        return new Refusal(IncomingStreams.REMOVED, unknown.reason(), unknown.here(), unknown.there());
+    }
+
     /** The refusal for a sender that {@link PeerTable#hear} does not accept. */
     Refusal unknownPeer(long from) {
         return new Refusal(

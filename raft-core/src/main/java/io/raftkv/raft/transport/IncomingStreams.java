@@ -35,6 +35,9 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
     /** Ends the stream of a server that has taken part before, and has lost its data since. */
     static final Status.Code REMEMBERED = Status.Code.DATA_LOSS;
 
+    /** Ends the stream of a server whose removal is committed. No status of an HTTP proxy is translated to this code. */
+    static final Status.Code REMOVED = Status.Code.NOT_FOUND;
+
     private record Key(long peer, Lane lane) {}
 
     private final TransportContext context;
@@ -83,6 +86,10 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
         long peer = first.getFrom();
         if (first.getHello().getIsNew() && introductions().remembers(peer)) {
             refuse(stream, handshake.remembered(peer), remote);
+            return null;
+        }
+        if (peers.find(peer) == null && !peers.isClosed() && introductions().wasRemoved(peer)) {
+            refuse(stream, handshake.removed(peer), remote);
             return null;
         }
         var lanes = peers.hear(peer, first.getHello().getAddress());

@@ -305,6 +305,8 @@ final class PeerLink {
         linkLog.failed(attemptAddress, reason);
         if (reason.getCode() == IncomingStreams.REMEMBERED) {
             context.currentIntroductions().refused(peer);
+        } else if (reason.getCode() == IncomingStreams.REMOVED) {
+            context.currentIntroductions().refusedAsRemoved(peer);
         }
         if (untried.isEmpty()) {
             context.currentIntroductions().unreachable(peer);

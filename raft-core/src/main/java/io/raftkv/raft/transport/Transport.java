@@ -72,6 +72,14 @@ public interface Transport extends AutoCloseable {
 
         /** A peer refuses this new server, because it remembers it. */
         default void refused(long peer) {}
+
+        /** Whether this server knows for certain that a peer was removed from the cluster. */
+        default boolean wasRemoved(long peer) {
+            return false;
+        }
+
+        /** A peer refuses this server, because it knows that this server was removed. */
+        default void refusedAsRemoved(long peer) {}
     }
 
     /** Starts to receive, and to connect to peers. Must be called once, before {@link #send}. */

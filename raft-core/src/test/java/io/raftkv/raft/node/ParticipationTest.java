@@ -7,6 +7,9 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.ConfigurationEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PersistentState;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
@@ -18,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,7 +77,7 @@ class ParticipationTest {
     })
     void newServerWaitsForEnoughMembers(int voters, int empty, int withEntries, boolean expected) {
         var participation = participation(configuration(voters));
-        participation.start(NOBODY);
+        participation.start(message -> {}, part -> {});
         for (long peer = 2; peer <= voters; peer++) {
             if (peer < 2 + empty + withEntries) {
                 participation.accepted(peer, peer < 2 + empty);
@@ -88,7 +92,7 @@ class ParticipationTest {
     @Test
     void membersThatMayStillAnswerAreWaitedFor() {
         var participation = participation(configuration(3));
-        participation.start(NOBODY);
+        participation.start(message -> {}, part -> {});
         participation.accepted(2, true);
         assertThat(participation.hasBegun()).isFalse();
         participation.refused(3);
@@ -101,7 +105,7 @@ class ParticipationTest {
     @Test
     void nobodyCanStopAServerThatTakesPart() {
         var participation = participation(configuration(3));
-        participation.start(NOBODY);
+        participation.start(message -> {}, part -> {});
         participation.accepted(2, true);
         participation.unreachable(3);
         participation.refused(3);
@@ -112,7 +116,7 @@ class ParticipationTest {
     @Test
     void serverTellsTheOthersOnceItTakesPart() {
         var participation = participation(configuration(3));
-        participation.start(NOBODY);
+        participation.start(message -> {}, part -> {});
         participation.accepted(2, true);
         assertThat(introducedAgainAsNew).isEmpty();
         participation.accepted(3, true);
@@ -122,7 +126,7 @@ class ParticipationTest {
     @Test
     void serverThatWasAddedWaitsUntilTheLeaderAcceptsIt() {
         var participation = participation(Configuration.NONE);
-        participation.start(NOBODY);
+        participation.start(message -> {}, part -> {});
         participation.accepted(5, false);
         assertThat(participation.hasBegun()).isFalse();
         receivers.getLast().receive(new AppendEntries(6, 1, 1, LogPosition.ORIGIN, List.of(), 0, 1));
@@ -134,7 +138,7 @@ class ParticipationTest {
     @Test
     void serverThatWaitsToBeAddedSaysSo() {
         var participation = participation(Configuration.NONE);
-        participation.start(NOBODY);
+        participation.start(message -> {}, part -> {});
         try (var log = new LogRecorder()) {
             participation.remind(Long.MAX_VALUE / 2);
             assertThat(log.lines("first start"))
@@ -146,7 +150,7 @@ class ParticipationTest {
     @Test
     void serverThatHasTakenPartNeedsNobodyLater() {
         var first = participation(configuration(2));
-        first.start(NOBODY);
+        first.start(message -> {}, part -> {});
         first.accepted(2, false);
         first.remember(2, () -> {});
         storage.close();
@@ -179,19 +183,13 @@ class ParticipationTest {
                 1,
                 configuration,
                 storage.participants(),
+                new Removals(
+                        new Raft(RaftConfig.of(1, configuration), PersistentState.EMPTY, new SplittableRandom(1), 0)),
                 () -> true,
                 job -> ((LogWriter.Job.NoteParticipants) job).change().accept(storage.participants()),
                 () -> {},
                 failures::add);
     }
-
-    private static final Transport.Receiver NOBODY = new Transport.Receiver() {
-        @Override
-        public void receive(Message message) {}
-
-        @Override
-        public void receive(SnapshotPart part) {}
-    };
 
     private final class Introducing implements Transport {
         @Override

@@ -1,0 +1,54 @@
+package io.raftkv.raft.node;
+
+/**
+ * Is told what happens to a node; see {@link RaftNode#addListener}. Each listener has its own loop, so its methods are
+ * called one at a time and in the order of the events. They may block and may close the node, which delays only this
+ * listener. An exception is logged, and later events are still told.
+ */
+public interface RaftListener {
+    /** Work that only the leader does. */
+    @FunctionalInterface
+    interface Job {
+        /**
+         * Works until its thread is interrupted, or it has finished.
+         *
+         * @param fencingToken see {@link RaftListener#becameLeader}
+         */
+        void run(long fencingToken) throws InterruptedException;
+    }
+
+    /**
+     * A listener for one node, which starts a job on a new thread whenever the node has become leader, and interrupts it
+     * when the node no longer leads. The next run waits for the end of the last one. If the job throws, that is logged,
+     * and it does not run again in this term.
+     */
+    static RaftListener whileLeader(Job job) {
+        return new LeaderJob(job);
+    }
+
+    /**
+     * The role, the term, the leader or the members have changed. Also called first, with the status at that time. A value
+     * that lasts for less than one turn of the node may be missed.
+     */
+    default void statusChanged(RaftStatus status) {}
+
+    /**
+     * This node leads, and its state machine has applied every command of earlier leaders (P 8).
+     *
+     * <p>Another node may lead already, for example if this process was suspended. So pass the token with each request to
+     * another system, and let that system refuse a token that is smaller than one that it has seen.
+     *
+     * @param fencingToken the term, which no other leader of this cluster has, and which is greater for each later one
+     */
+    default void becameLeader(long fencingToken) {}
+
+    /** This node no longer leads, or has been closed. Called once after each {@link #becameLeader}. */
+    default void stoppedLeading() {}
+
+    /**
+     * This node was removed from the cluster, and its requests now fail with {@link RaftException.Removed}. Close it. A
+     * node that was down or cut off learns this when it reaches a member that has applied the removal since its own
+     * start.
+     */
+    default void removed() {}
+}
