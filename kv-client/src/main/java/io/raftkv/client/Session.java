@@ -4,8 +4,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.raftkv.client.proto.raftkv.OpenSessionRequest;
 import io.raftkv.client.proto.raftkv.SessionGrpc;
+import io.raftkv.common.SequenceNumbers;
 import java.time.Duration;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -55,12 +55,12 @@ final class Session {
     private <Q, A> CompletableFuture<A> send(
             @Nullable Numbers numbers, MethodDescriptor<Q, A> method, Q request, long deadline) {
         var timeLeft = Duration.ofNanos(Math.max(1, deadline - connections.now()));
-        var write = numbers == null ? null : numbers.begin();
+        var write = numbers == null ? null : numbers.writes().begin();
         if (numbers == null || write == null) {
             return UnaryCall.start(connections, method, request, RequestKind.WRITE, timeLeft);
         }
-        return UnaryCall.startInSession(connections, method, request, write.header(), timeLeft)
-                .whenComplete((answer, failure) -> numbers.end(write.number()))
+        return UnaryCall.startInSession(connections, method, request, numbers.header(write), timeLeft)
+                .whenComplete((answer, failure) -> numbers.writes().end(write))
                 .exceptionallyCompose(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     if (!(cause instanceof RequestRefusedException)
@@ -108,35 +108,15 @@ final class Session {
         }
     }
 
-    /**
-     * A numbered write.
-     *
-     * @param header the header that identifies the write to the server
-     */
-    private record Write(long number, String header) {}
-
-    /** Numbers the writes of one session. */
-    private static final class Numbers {
-        private final long session;
-        private final TreeSet<Long> unanswered = new TreeSet<>();
-        private long last;
-
+    /** A session, and the numbers of its writes. */
+    private record Numbers(long session, SequenceNumbers writes) {
         Numbers(long session) {
-            this.session = session;
+            this(session, new SequenceNumbers(MAX_UNANSWERED));
         }
 
-        /** Numbers the next write. Returns null if too many others are unanswered. */
-        synchronized @Nullable Write begin() {
-            long answered = unanswered.isEmpty() ? last : unanswered.first() - 1;
-            if (last - answered >= MAX_UNANSWERED) {
-                return null;
-            }
-            unanswered.add(++last);
-            return new Write(last, session + "/" + last + "/" + answered);
-        }
-
-        synchronized void end(long number) {
-            unanswered.remove(number);
+        /** The header that identifies a write to the server. */
+        String header(SequenceNumbers.Ticket write) {
+            return session + "/" + write.number() + "/" + write.answered();
         }
     }
 }

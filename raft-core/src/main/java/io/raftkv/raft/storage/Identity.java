@@ -1,5 +1,8 @@
 package io.raftkv.raft.storage;
 
+import java.io.IOException;
+import java.util.Optional;
+
 /**
  * The owner of a data directory. It is written at the first start and checked at every later one, so that no server
  * votes with the data of another.
@@ -19,6 +22,20 @@ public record Identity(long clusterId, long serverId) {
             throw new IllegalArgumentException(
                     "an identity needs a cluster id and a server id other than 0, but cluster="
                             + Long.toHexString(clusterId) + " and server=" + Long.toHexString(serverId));
+        }
+    }
+
+    /**
+     * The owner of a data directory; empty if no server has been started with it.
+     *
+     * @throws StorageException if the directory cannot be read
+     */
+    public static Optional<Identity> of(Disk disk) {
+        try {
+            return disk.exists(IdentityFile.PATH) ? Optional.of(IdentityFile.read(disk)) : Optional.empty();
+        } catch (IOException e) {
+            throw new StorageException(
+                    "cannot read data directory " + disk.describe() + ": " + FileTrouble.reason(e), e);
         }
     }
 

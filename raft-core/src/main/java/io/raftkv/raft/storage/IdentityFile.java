@@ -35,6 +35,16 @@ final class IdentityFile {
      */
     static int check(Disk disk, Identity expected) throws IOException {
         var block = ByteBuffer.allocate(SIZE_BYTES);
+        requireSame(read(disk, block), expected, "data directory " + disk.describe());
+        return CheckedBlock.versionOf(block);
+    }
+
+    /** The owner that the file names. */
+    static Identity read(Disk disk) throws IOException {
+        return read(disk, ByteBuffer.allocate(SIZE_BYTES));
+    }
+
+    private static Identity read(Disk disk, ByteBuffer block) throws IOException {
         try (var file = disk.open(PATH)) {
             file.read(block, 0);
         }
@@ -44,8 +54,7 @@ final class IdentityFile {
             throw StorageException.lostData(
                     where + " is damaged, so the server cannot tell which member this data belongs to");
         }
-        requireSame(new Identity(ids[0], ids[1]), expected, "data directory " + disk.describe());
-        return CheckedBlock.versionOf(block);
+        return new Identity(ids[0], ids[1]);
     }
 
     /** @throws StorageException if {@code found}, the owner of {@code what}, is not {@code expected} */

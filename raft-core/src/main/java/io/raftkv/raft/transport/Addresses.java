@@ -1,5 +1,6 @@
 package io.raftkv.raft.transport;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.tls.HandshakeFailure;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -10,7 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses addresses, and prints addresses and connection errors for operators. */
-final class Addresses {
+@Internal
+public final class Addresses {
 
     /** {@code host:port}, or a URL without a path. An IPv6 address is in brackets. */
     private static final Pattern ADDRESS =
@@ -26,7 +28,7 @@ final class Addresses {
      *
      * @throws IllegalArgumentException if any part is not such an address
      */
-    static List<InetSocketAddress> parse(String text) {
+    public static List<InetSocketAddress> parse(String text) {
         return Arrays.stream(text.split(",", -1))
                 .map(part -> parseOne(part.strip()))
                 .toList();
@@ -42,7 +44,7 @@ final class Addresses {
     }
 
     /** The original error, without the exceptions that wrap it. */
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         var cause = failure;
         for (var next = cause.getCause(); next != null; next = next.getCause()) {
             cause = next;

@@ -2,6 +2,7 @@ package io.raftkv.raft.transport;
 
 import static io.raftkv.raft.transport.FieldChecks.impossible;
 
+import io.raftkv.common.Internal;
 import io.raftkv.raft.core.ForwardedChange;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
@@ -9,18 +10,37 @@ import io.raftkv.raft.transport.proto.RaftProto;
 import java.util.ArrayList;
 
 /** Converts membership changes to and from the protocol. */
-final class MembershipCodec {
+@Internal
+public final class MembershipCodec {
 
     private MembershipCodec() {}
 
     static RaftProto.ForwardedChange encode(ForwardedChange message) {
+        return encode(message.number(), message.change());
+    }
+
+    /** Converts a change with the number of its request. */
+    public static RaftProto.ForwardedChange encode(long number, MembershipChange change) {
         var builder = RaftProto.ForwardedChange.newBuilder()
-                .setNumber(message.number())
-                .setSafety(Enumerations.encode(message.change().safety()));
-        for (Step step : message.change().steps()) {
+                .setNumber(number)
+                .setSafety(Enumerations.encode(change.safety()));
+        for (Step step : change.steps()) {
             builder.addSteps(encode(step));
         }
         return builder.build();
+    }
+
+    /**
+     * Converts the request of a client.
+     *
+     * @throws IllegalArgumentException if it is no valid change
+     */
+    public static MembershipChange ofClient(RaftProto.ForwardedChange message) {
+        try {
+            return decode(message);
+        } catch (MalformedMessageException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     static MembershipChange decode(RaftProto.ForwardedChange message) throws MalformedMessageException {

@@ -88,7 +88,7 @@ class ReplicatedCounterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ReplicatedCounter, embed.md", "TwoCounters, multi-group.md"})
+    @CsvSource({"ReplicatedCounter, node.md", "TwoCounters, multi-group.md"})
     void manualShowsTheExampleAsItIs(String example, String page) throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/raftkv/raft/example/" + example + ".java"));
         String shown = source.substring(source.indexOf("/** ")).strip();

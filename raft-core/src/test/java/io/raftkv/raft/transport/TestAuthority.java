@@ -12,7 +12,7 @@ import java.util.Base64;
 import java.util.List;
 
 /** A certificate authority that begins with the test: nothing expires, and no key lies in the repository. */
-final class TestAuthority {
+public final class TestAuthority {
 
     private static final String PASSWORD = "changeit";
 
@@ -27,7 +27,7 @@ final class TestAuthority {
     }
 
     /** Makes one that keeps its files in a new directory of this name. */
-    static TestAuthority create(Path parent, String name) {
+    public static TestAuthority create(Path parent, String name) {
         try {
             var authority = new TestAuthority(Files.createDirectory(parent.resolve(name)));
             authority.keytool("-genkeypair", "-alias", "ca", "-dname", "CN=" + name, "-ext", "bc:c");
@@ -44,7 +44,7 @@ final class TestAuthority {
     }
 
     /** Makes a key and a certificate for it, and tells how a server uses them and wants the same of others. */
-    PeerSecurity.Tls issue(String name, String subjectAlternativeNames) {
+    public PeerSecurity.Tls issue(String name, String subjectAlternativeNames) {
         keytool(
                 "-genkeypair",
                 "-alias",

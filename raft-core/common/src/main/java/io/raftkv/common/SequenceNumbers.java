@@ -1,0 +1,42 @@
+package io.raftkv.common;
+
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Numbers the commands of one client session, and knows which of them are still unanswered (dissertation, 6.3). Safe for
+ * use by many threads.
+ */
+public final class SequenceNumbers {
+    /**
+     * The numbers that a command carries.
+     *
+     * @param number its own, from 1
+     * @param answered the client no longer waits for any command up to this number, so the cluster may forget their results
+     */
+    public record Ticket(long number, long answered) {}
+
+    private final int window;
+    private final TreeSet<Long> unanswered = new TreeSet<>();
+    private long last;
+
+    /** Allows {@code window} numbers from the oldest unanswered command on. */
+    public SequenceNumbers(int window) {
+        this.window = window;
+    }
+
+    /** Numbers the next command. Returns null if the window is full. */
+    public synchronized @Nullable Ticket begin() {
+        long answered = unanswered.isEmpty() ? last : unanswered.first() - 1;
+        if (last - answered >= window) {
+            return null;
+        }
+        unanswered.add(++last);
+        return new Ticket(last, answered);
+    }
+
+    /** The command has its answer, or its client has given up. */
+    public synchronized void end(Ticket ticket) {
+        unanswered.remove(ticket.number());
+    }
+}

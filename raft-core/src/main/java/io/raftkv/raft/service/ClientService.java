@@ -1,0 +1,132 @@
+package io.raftkv.raft.service;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.raft.core.RoleName;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.session.ClientSessions;
+import io.raftkv.raft.transport.MembershipCodec;
+import io.raftkv.raft.transport.proto.ClientProto.ClientFailure;
+import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
+import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
+import io.raftkv.raft.transport.proto.RaftClientsGrpc;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the requests of clients in other processes to a node. The transport's threads call it, so it never blocks. */
+final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
+    private final long clusterId;
+
+    /** The transport needs this service before the node can start, so the next fields are set later. */
+    private volatile @Nullable RaftNode<?> node;
+
+    private volatile @Nullable RaftServer server;
+
+    ClientService(long clusterId) {
+        this.clusterId = clusterId;
+    }
+
+    /** @param newServer null for a node without sessions, which takes no commands and no questions from clients */
+    void serve(RaftNode<?> newNode, @Nullable RaftServer newServer) {
+        server = newServer;
+        node = newNode;
+    }
+
+    @Override
+    public void call(ClientRequest request, StreamObserver<ClientResponse> responses) {
+        RaftNode<?> serving = node;
+        if (request.getClusterId() != clusterId) {
+            responses.onError(Status.FAILED_PRECONDITION
+                    .withDescription("it belongs to another cluster than " + Long.toHexString(request.getClusterId()))
+                    .asException());
+        } else if (serving == null) {
+            respond(responses, failed(new RaftException.NoLeader("the server is starting")));
+        } else {
+            var unused = CompletableFuture.completedFuture(request)
+                    .thenCompose(same -> answer(serving, request))
+                    .exceptionally(failure -> failed(RaftNode.causeOf(failure)))
+                    .thenAccept(response -> {
+                        RaftStatus status = serving.status();
+                        response.setLeader(status.leader())
+                                .putAllAddresses(status.configuration().addresses());
+                        respond(responses, response);
+                    });
+        }
+    }
+
+    private static void respond(StreamObserver<ClientResponse> responses, ClientResponse.Builder response) {
+        responses.onNext(response.build());
+        responses.onCompleted();
+    }
+
+    private CompletableFuture<ClientResponse.Builder> answer(RaftNode<?> serving, ClientRequest request) {
+        var response = ClientResponse.newBuilder();
+        return switch (request.getRequestCase()) {
+            case COMMAND -> propose(request.getCommand().asReadOnlyByteBuffer()).thenApply(response::setResult);
+            case QUESTION -> query(request.getQuestion().asReadOnlyByteBuffer());
+            case STATUS_AFTER_READ ->
+                (request.getStatusAfterRead() ? serving.read() : CompletableFuture.completedFuture(0L))
+                        .thenApply(index -> response.setStatus(ClientCodec.encode(serving.status())));
+            case CHANGE ->
+                serving.changeMembers(MembershipCodec.ofClient(request.getChange()))
+                        .thenApply(members -> response.setConfiguration(ClientCodec.encode(members)));
+            case TRANSFER_TO -> transfer(serving, request.getTransferTo()).thenApply(response::setNewLeader);
+            case REQUEST_NOT_SET ->
+                throw new IllegalArgumentException("the server does not know this request; upgrade it");
+        };
+    }
+
+    private CompletableFuture<ByteString> propose(ByteBuffer command) {
+        if (ClientSessions.commandIn(command).filter(command::equals).isPresent()) {
+            throw new IllegalArgumentException("the command belongs to no session");
+        }
+        return withSessions().node().propose(command).thenApply(ByteString::copyFrom);
+    }
+
+    private CompletableFuture<ClientResponse.Builder> query(ByteBuffer question) {
+        return withSessions().query(question).handle((answer, failure) -> {
+            if (failure == null) {
+                return ClientResponse.newBuilder().setResult(ByteString.copyFrom(answer));
+            }
+            Throwable cause = RaftNode.causeOf(failure);
+            return cause instanceof RaftException
+                    ? failed(cause)
+                    : failed(ClientFailure.Kind.QUERY_FAILED, "the query failed: " + cause);
+        });
+    }
+
+    private RaftServer withSessions() {
+        RaftServer serving = server;
+        if (serving == null) {
+            throw new IllegalArgumentException(
+                    "the server has no sessions, so it takes no commands and no questions; use start, not startNode");
+        }
+        return serving;
+    }
+
+    /** Only the leader can transfer, and the client tries it next. */
+    private static CompletableFuture<Long> transfer(RaftNode<?> serving, long target) {
+        if (serving.status().role() != RoleName.LEADER) {
+            throw new RaftException.NoLeader("the server is not the leader");
+        }
+        return serving.transferLeadership(target);
+    }
+
+    private static ClientResponse.Builder failed(Throwable failure) {
+        return switch (failure) {
+            case RaftException known -> ClientResponse.newBuilder().setFailure(ClientCodec.encode(known));
+            case IllegalArgumentException invalid ->
+                failed(ClientFailure.Kind.INVALID, String.valueOf(invalid.getMessage()));
+            default -> failed(ClientFailure.Kind.OUTCOME_UNKNOWN, failure.toString());
+        };
+    }
+
+    private static ClientResponse.Builder failed(ClientFailure.Kind kind, String message) {
+        return ClientResponse.newBuilder()
+                .setFailure(ClientFailure.newBuilder().setKind(kind).setMessage(message));
+    }
+}

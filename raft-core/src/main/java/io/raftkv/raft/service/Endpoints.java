@@ -1,0 +1,250 @@
+package io.raftkv.raft.service;
+
+import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.transport.Addresses;
+import io.raftkv.raft.transport.PeerChannels;
+import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.proto.ClientProto.ClientFailure;
+import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
+import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
+import io.raftkv.raft.transport.proto.RaftClientsGrpc;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The servers that a client knows, and its connections to them. An attempt goes to the leader if that is known, and after a
+ * failure to the next server (D 6.2). Safe for use by many threads.
+ */
+final class Endpoints {
+    private static final int WINDOW_BYTES = 1 << 20;
+
+    /** How long an attempt may take. It doubles after each timeout, so that a slow request still gets its answer. */
+    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
+
+    /** For this long, a leader that could not be reached is not preferred. Followers forward to it. */
+    private static final Duration AVOIDANCE = Duration.ofSeconds(10);
+
+    private static final Duration CLOSING = Duration.ofSeconds(1);
+
+    private final long clusterId;
+    private final PeerChannels connector;
+    private final List<String> given;
+    private final long maxPatienceNanos;
+
+    // All fields below are guarded by this object's lock.
+    private final Map<String, ManagedChannel> channels = new HashMap<>();
+    private final Map<String, Long> unreachableAt = new HashMap<>();
+
+    /** The addresses that have refused this client as such since the last answer. */
+    private final Set<String> refusing = new HashSet<>();
+
+    /** The given addresses, and those of the members. */
+    private List<String> known;
+
+    private String current;
+    private long patienceNanos = FIRST_PATIENCE.toNanos();
+    private boolean isClosed;
+
+    /** @throws IllegalArgumentException if there is no address, or one is invalid */
+    Endpoints(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout) {
+        if (addresses.isEmpty()) {
+            throw new IllegalArgumentException("a client needs the address of at least one server");
+        }
+        addresses.forEach(Addresses::parse);
+        this.clusterId = clusterId;
+        this.connector = new PeerChannels(security);
+        this.given = each(addresses).toList();
+        this.maxPatienceNanos = timeout.toNanos();
+        this.known = given;
+        this.current = given.getFirst();
+    }
+
+    /** A member's address may be a list. */
+    private static Stream<String> each(Collection<String> addresses) {
+        return addresses.stream()
+                .flatMap(list -> Stream.of(list.split(",")))
+                .map(String::strip)
+                .distinct();
+    }
+
+    /**
+     * Makes one attempt. Virtual threads complete the future.
+     *
+     * @param minPatience how long the server may need, if that is longer than for most requests
+     */
+    CompletableFuture<ClientResponse> call(ClientRequest.Builder request, Duration minPatience) {
+        String address;
+        ManagedChannel channel;
+        long patience;
+        synchronized (this) {
+            if (isClosed) {
+                return CompletableFuture.failedFuture(new RaftException.Stopped("the client is closed"));
+            }
+            address = current;
+            channel = channels.computeIfAbsent(
+                    address,
+                    same -> connector.openLasting(Addresses.parse(address).getFirst(), WINDOW_BYTES));
+            patience = Math.min(maxPatienceNanos, Math.max(patienceNanos, minPatience.toNanos()));
+        }
+        var options = CallOptions.DEFAULT
+                .withDeadlineAfter(patience, TimeUnit.NANOSECONDS)
+                .withMaxInboundMessageSize(Integer.MAX_VALUE)
+                .withExecutor(Thread::startVirtualThread);
+        var outcome = new CompletableFuture<ClientResponse>();
+        // In the root context, or the end of a gRPC call that this thread serves would cancel this one.
+        Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
+                channel.newCall(RaftClientsGrpc.getCallMethod(), options),
+                request.setClusterId(clusterId).build(),
+                new Attempt(address, patience, outcome)));
+        return outcome;
+    }
+
+    private final class Attempt implements StreamObserver<ClientResponse> {
+        private final String address;
+        private final long patience;
+        private final CompletableFuture<ClientResponse> outcome;
+
+        Attempt(String address, long patience, CompletableFuture<ClientResponse> outcome) {
+            this.address = address;
+            this.patience = patience;
+            this.outcome = outcome;
+        }
+
+        @Override
+        public void onNext(ClientResponse response) {
+            answered(address, response);
+            if (response.hasFailure()) {
+                outcome.completeExceptionally(ClientCodec.decode(response.getFailure(), address));
+            } else {
+                outcome.complete(response);
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            outcome.completeExceptionally(failed(address, patience, Status.fromThrowable(failure)));
+        }
+
+        @Override
+        public void onCompleted() {
+            outcome.completeExceptionally(
+                    new RaftException.OutcomeUnknown(address + " ended the call without an answer"));
+        }
+    }
+
+    private synchronized void answered(String address, ClientResponse response) {
+        refusing.clear();
+        unreachableAt.remove(address);
+        patienceNanos = FIRST_PATIENCE.toNanos();
+        List<String> members = each(response.getAddressesMap().values())
+                .filter(Endpoints::isAddress)
+                .toList();
+        if (!members.isEmpty()) {
+            known = Stream.concat(given.stream(), members.stream()).distinct().toList();
+            unreachableAt.keySet().retainAll(known);
+            channels.forEach((other, channel) -> {
+                if (!known.contains(other)) {
+                    channel.shutdown();
+                }
+            });
+            channels.keySet().retainAll(known);
+        }
+        if (response.hasFailure() && response.getFailure().getKind() != ClientFailure.Kind.CHANGE_REFUSED) {
+            leave(address);
+        }
+        each(List.of(response.getAddressesOrDefault(response.getLeader(), "")))
+                .filter(leader -> known.contains(leader) && !isAvoided(leader))
+                .filter(leader -> !response.hasFailure() || !leader.equals(address))
+                .findFirst()
+                .ifPresent(leader -> current = leader);
+    }
+
+    private static boolean isAddress(String text) {
+        try {
+            return !Addresses.parse(text).isEmpty();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private boolean isAvoided(String address) {
+        Long since = unreachableAt.get(address);
+        return since != null && System.nanoTime() - since < AVOIDANCE.toNanos();
+    }
+
+    /** Only the first of many calls that fail together moves on, or they could end at the same server again. */
+    private void leave(String address) {
+        if (current.equals(address)) {
+            current = known.get((known.indexOf(address) + 1) % known.size());
+        }
+    }
+
+    /** Says whether the attempt may have had an effect, and whether another one can help. */
+    private synchronized RuntimeException failed(String address, long patience, Status status) {
+        Throwable cause = status.getCause();
+        String reason = address + ": " + (cause == null ? status.getDescription() : Addresses.reason(cause));
+        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && reason.contains("maximum size")) {
+            return new IllegalArgumentException(reason);
+        }
+        leave(address);
+        unreachableAt.put(address, System.nanoTime());
+        ManagedChannel channel = channels.get(address);
+        if (channel != null && !isClosed) {
+            channel.resetConnectBackoff(); // the client has its own, and gRPC's grows to two minutes
+        }
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            patienceNanos = Math.max(patienceNanos, 2 * patience);
+        }
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return refused(address, address + ": it does not serve clients; start it with serveClients()");
+        }
+        if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
+            return refused(address, reason);
+        }
+        return cause instanceof ConnectException || cause instanceof UnknownHostException
+                ? new RaftException.NoLeader(
+                        "no server can be reached; check the addresses. The last one was " + reason)
+                : new RaftException.OutcomeUnknown(reason);
+    }
+
+    /** An address may belong to somebody else by now. But if all refuse, waiting does not help. */
+    private RuntimeException refused(String address, String reason) {
+        refusing.add(address);
+        return refusing.containsAll(known) ? new IllegalStateException(reason) : new RaftException.NoLeader(reason);
+    }
+
+    /** Gives calls in progress a moment to end, and closes the connections. */
+    void close() {
+        List<ManagedChannel> open;
+        synchronized (this) {
+            isClosed = true;
+            open = List.copyOf(channels.values());
+        }
+        open.forEach(ManagedChannel::shutdown);
+        long deadline = System.nanoTime() + CLOSING.toNanos();
+        try {
+            for (ManagedChannel channel : open) {
+                channel.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        open.forEach(ManagedChannel::shutdownNow);
+    }
+}

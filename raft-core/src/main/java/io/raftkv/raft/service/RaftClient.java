@@ -1,0 +1,142 @@
+package io.raftkv.raft.service;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.raft.core.Configuration;
+import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.node.Queryable;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.session.Retries;
+import io.raftkv.raft.session.Retries.AfterUnknown;
+import io.raftkv.raft.session.Session;
+import io.raftkv.raft.transport.MembershipCodec;
+import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
+import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A client of {@link RaftServer}s that {@linkplain RaftServer.Builder#serveClients serve clients}, for a process that is no
+ * member (D 6). It learns the leader and the members from each answer, and repeats requests while that is safe.
+ *
+ * <p>Any thread may call any method, and only {@link #close} blocks. Virtual threads complete the futures, so dependent
+ * actions may block. A future fails with a {@link RaftException}, which says whether the request had an effect; with
+ * {@code IllegalArgumentException} if no server would accept the request; or with {@code IllegalStateException} if all
+ * servers belong to another cluster or do not serve clients.
+ */
+public final class RaftClient implements AutoCloseable {
+    /** A server needs up to its request timeout for a change or a transfer, and neither can be repeated. */
+    private static final Duration ADMINISTRATION = Duration.ofSeconds(15);
+
+    private final Endpoints endpoints;
+    private final Duration timeout;
+    private final Session session;
+
+    /** A client without TLS that tries each request for 30 s. */
+    public RaftClient(long clusterId, String... addresses) {
+        this(clusterId, List.of(addresses), new PeerSecurity.Plaintext(), Session.DEFAULT_TIMEOUT);
+    }
+
+    /**
+     * Prepares a client. It connects with its first request.
+     *
+     * @param addresses {@code host:port} of some members; one that runs is enough
+     * @param security as on the servers; with mutual TLS, the client needs a certificate from the same authority
+     * @param timeout no attempt of a request begins later than this after its first
+     * @throws IllegalArgumentException if an address is invalid, or a file of {@code security} cannot be used
+     */
+    public RaftClient(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout) {
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("timeout is " + timeout + ", but must be positive");
+        }
+        this.endpoints = new Endpoints(clusterId, addresses, security, timeout);
+        this.timeout = timeout;
+        this.session = new Session(this::proposeOnce, timeout, Session.Clock.SYSTEM);
+    }
+
+    /** Applies a command exactly once, with the contract of {@link Session#propose}. */
+    public CompletableFuture<ByteBuffer> propose(ByteBuffer command) {
+        return session.propose(command);
+    }
+
+    private CompletableFuture<ByteBuffer> proposeOnce(ByteBuffer command) {
+        return endpoints
+                .call(ClientRequest.newBuilder().setCommand(ByteString.copyFrom(command)), Duration.ZERO)
+                .thenApply(RaftClient::resultOf);
+    }
+
+    /**
+     * Asks the state, which must be {@link Queryable}. The answer is linearizable, and needs no log entry. An exception of
+     * the state arrives as {@code IllegalStateException}.
+     */
+    public CompletableFuture<ByteBuffer> query(ByteBuffer question) {
+        return read(ClientRequest.newBuilder().setQuestion(ByteString.copyFrom(question.duplicate())))
+                .thenApply(RaftClient::resultOf);
+    }
+
+    /** The status of the leader, or else of any server that answers. It needs no majority, and may be outdated. */
+    public CompletableFuture<RaftStatus> status() {
+        return status(false)
+                .thenCompose(first -> first.leader() == 0 || first.leader() == first.self()
+                        ? CompletableFuture.completedFuture(first)
+                        : status(false));
+    }
+
+    /** The members, with every change that was complete before this call. One that is in progress may show, too. */
+    public CompletableFuture<Configuration> members() {
+        return status(true).thenApply(RaftStatus::configuration);
+    }
+
+    private CompletableFuture<RaftStatus> status(boolean afterRead) {
+        return read(ClientRequest.newBuilder().setStatusAfterRead(afterRead))
+                .thenApply(response -> ClientCodec.decode(response.getStatus()));
+    }
+
+    /** Like {@link RaftNode#changeMembers}, but waits while the leader is new or another change is in progress. */
+    public CompletableFuture<Configuration> changeMembers(MembershipChange change) {
+        return administer(ClientRequest.newBuilder().setChange(MembershipCodec.encode(0, change)))
+                .thenApply(response -> ClientCodec.configurationIn(response.getConfiguration()));
+    }
+
+    /** Like {@link RaftNode#transferLeadership} on the leader. */
+    public CompletableFuture<Long> transferLeadership(long target) {
+        return administer(ClientRequest.newBuilder().setTransferTo(target)).thenApply(ClientResponse::getNewLeader);
+    }
+
+    /** A read has no effect, so a lost answer only means that it has timed out. */
+    private CompletableFuture<ClientResponse> read(ClientRequest.Builder request) {
+        return retries()
+                .run(() -> endpoints.call(request, Duration.ZERO).exceptionallyCompose(failure -> {
+                    Throwable cause = RaftNode.causeOf(failure);
+                    return CompletableFuture.failedFuture(
+                            cause instanceof RaftException.OutcomeUnknown
+                                    ? new RaftException.TimedOut("no answer from " + cause.getMessage())
+                                    : cause);
+                }));
+    }
+
+    /** First finds a server with a leader, because a dead connection would leave the outcome unknown. */
+    private CompletableFuture<ClientResponse> administer(ClientRequest.Builder request) {
+        Retries retries = retries();
+        return status(true).thenCompose(status -> retries.run(() -> endpoints.call(request, ADMINISTRATION)));
+    }
+
+    private Retries retries() {
+        return new Retries(Session.Clock.SYSTEM, timeout, AfterUnknown.FAIL);
+    }
+
+    private static ByteBuffer resultOf(ClientResponse response) {
+        return ByteBuffer.wrap(response.getResult().toByteArray());
+    }
+
+    /** Ends the session and closes the connections. Waits for a second at most. */
+    @Override
+    public void close() {
+        session.close();
+        endpoints.close();
+    }
+}

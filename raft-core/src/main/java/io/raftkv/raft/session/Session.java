@@ -1,0 +1,217 @@
+package io.raftkv.raft.session;
+
+import io.raftkv.common.SequenceNumbers;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.session.SessionFormat.Kind;
+import io.raftkv.raft.session.SessionFormat.Outcome;
+import io.raftkv.raft.session.SessionFormat.Reply;
+import io.raftkv.raft.session.SessionFormat.Request;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes a command again until it is answered, also to the next leader, and has it applied exactly once (D 6.3). The
+ * state must be wrapped in {@link ClientSessions} on every server.
+ *
+ * <p>The first command registers the session, which takes one more log entry. If the cluster has ended the session, the
+ * next command registers a new one. Any thread may call any method, and none blocks. Commands that are unanswered at the
+ * same time may take effect in any order.
+ */
+public final class Session implements AutoCloseable {
+    /** How long a command is tried by default: 30 s, enough for several elections. */
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+    /** A command waits if the oldest unanswered one is this many numbers before it. */
+    private static final int WINDOW = 16 * 1024;
+
+    /** Time and randomness, which a simulation replaces. Any thread may call it. */
+    public interface Clock {
+        /** The JVM's clock. Actions run on virtual threads. */
+        Clock SYSTEM = new Clock() {
+            @Override
+            public long nanoTime() {
+                return System.nanoTime();
+            }
+
+            @Override
+            public void schedule(long delayNanos, Runnable action) {
+                CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+                        .execute(action);
+            }
+
+            @Override
+            public long randomLong() {
+                return ThreadLocalRandom.current().nextLong();
+            }
+        };
+
+        /** Monotonic time in nanoseconds. */
+        long nanoTime();
+
+        /** Runs an action later. */
+        void schedule(long delayNanos, Runnable action);
+
+        /** A random number. */
+        long randomLong();
+    }
+
+    /** A session that the cluster has registered. */
+    private record Registered(long id, long nonce, SequenceNumbers numbers) {}
+
+    private final Function<ByteBuffer, CompletableFuture<ByteBuffer>> cluster;
+    private final Duration timeout;
+    private final Clock clock;
+
+    /** The session, or the attempt to register one. Guarded by this object's lock, like the next field. */
+    private @Nullable CompletableFuture<Registered> current;
+
+    private boolean isClosed;
+
+    /** A session that proposes through a node of this process. */
+    public Session(RaftNode<ByteBuffer> node) {
+        this(node::propose, DEFAULT_TIMEOUT, Clock.SYSTEM);
+    }
+
+    /**
+     * A session that proposes in any other way.
+     *
+     * @param cluster makes one attempt, with the contract of {@link RaftNode#propose(ByteBuffer)}
+     * @param timeout no attempt of a command begins later than this after its first
+     */
+    public Session(Function<ByteBuffer, CompletableFuture<ByteBuffer>> cluster, Duration timeout, Clock clock) {
+        this.cluster = cluster;
+        this.timeout = timeout;
+        this.clock = clock;
+    }
+
+    /**
+     * Applies a command exactly once.
+     *
+     * @param command from its position to its limit; must not be changed afterwards. The session adds 41 bytes
+     * @return the state's result, or a {@link RaftException}. After {@code OutcomeUnknown}, which means that the time was
+     *     up or that the session ended between two attempts, the command takes effect once or not at all. After any other
+     *     failure, such as {@code IllegalArgumentException} for a command that is too large, it has no effect
+     */
+    public CompletableFuture<ByteBuffer> propose(ByteBuffer command) {
+        return new Proposal(command.slice()).run();
+    }
+
+    /** One command, through all its attempts. */
+    private final class Proposal {
+        private final ByteBuffer command;
+        private final Retries retries = new Retries(clock, timeout, Retries.AfterUnknown.REPEAT);
+
+        Proposal(ByteBuffer command) {
+            this.command = command;
+        }
+
+        CompletableFuture<ByteBuffer> run() {
+            return retries.run(() -> registered().thenApply(Session::numbered)).thenCompose(this::send);
+        }
+
+        private CompletableFuture<ByteBuffer> send(Numbered numbered) {
+            Registered session = numbered.session();
+            SequenceNumbers.Ticket ticket = numbered.ticket();
+            ByteBuffer request = new Request(
+                            Kind.COMMAND, session.id(), session.nonce(), ticket.number(), ticket.answered(), command)
+                    .encode();
+            return retries.run(() -> cluster.apply(request.duplicate()))
+                    .whenComplete((reply, failure) -> session.numbers().end(ticket))
+                    .thenApply(Reply::decode)
+                    .thenCompose(reply -> reply.outcome() == Outcome.OK
+                            ? CompletableFuture.completedFuture(reply.result())
+                            : afterExpiry(session));
+        }
+
+        /** Without the session, nothing remembers whether an earlier attempt took effect. */
+        private CompletableFuture<ByteBuffer> afterExpiry(Registered session) {
+            forget(session);
+            if (retries.mayHaveEffect()) {
+                throw new RaftException.OutcomeUnknown("the session ended between two attempts of the command");
+            }
+            if (retries.nanosLeft() <= 0) {
+                throw new RaftException.Overloaded(
+                        "sessions end before their first command; there are too many clients");
+            }
+            return run();
+        }
+    }
+
+    private record Numbered(Registered session, SequenceNumbers.Ticket ticket) {}
+
+    private static Numbered numbered(Registered session) {
+        SequenceNumbers.Ticket ticket = session.numbers().begin();
+        if (ticket == null) {
+            throw new RaftException.Overloaded("more than " + WINDOW + " commands are unanswered; try again later");
+        }
+        return new Numbered(session, ticket);
+    }
+
+    /** All commands that wait share one attempt to register. */
+    private CompletableFuture<Registered> registered() {
+        var attempt = new CompletableFuture<Registered>();
+        synchronized (this) {
+            if (isClosed) {
+                throw new RaftException.Stopped("the session is closed");
+            }
+            if (current != null && !current.isCompletedExceptionally()) {
+                return current;
+            }
+            current = attempt;
+        }
+        long nonce = clock.randomLong();
+        var unused = CompletableFuture.completedFuture(withoutCommand(Kind.REGISTER, 0, nonce))
+                .thenCompose(cluster)
+                .thenApply(reply -> Reply.decode(reply).result().getLong())
+                .whenComplete((id, failure) -> {
+                    if (failure == null) {
+                        attempt.complete(new Registered(id, nonce, new SequenceNumbers(WINDOW)));
+                    } else if (RaftNode.causeOf(failure) instanceof RaftException.OutcomeUnknown unknown) {
+                        // That says nothing about the commands. A session that nobody uses ends by itself.
+                        attempt.completeExceptionally(
+                                new RaftException.NoLeader("no session was registered: " + unknown.getMessage()));
+                    } else {
+                        attempt.completeExceptionally(failure);
+                    }
+                });
+        return attempt;
+    }
+
+    private synchronized void forget(Registered ended) {
+        if (ended.equals(session())) {
+            current = null;
+        }
+    }
+
+    private synchronized @Nullable Registered session() {
+        return current != null && current.state() == Future.State.SUCCESS ? current.resultNow() : null;
+    }
+
+    private static ByteBuffer withoutCommand(Kind kind, long session, long nonce) {
+        return new Request(kind, session, nonce, 0, 0, ByteBuffer.allocate(0)).encode();
+    }
+
+    /**
+     * Refuses further commands, and asks the cluster once to end the session, so that it does not displace those of other
+     * clients. Does not wait for the answer. Commands that are still unanswered may fail.
+     */
+    @Override
+    public void close() {
+        Registered session;
+        synchronized (this) {
+            isClosed = true;
+            session = session();
+            current = null;
+        }
+        if (session != null) {
+            var unused = cluster.apply(withoutCommand(Kind.CLOSE, session.id(), session.nonce()));
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.raftkv.raft.service;
+
+import static io.raftkv.raft.session.Sum.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.core.MembershipChange.Step;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftListener;
+import io.raftkv.raft.node.RaftNode;
+import io.raftkv.raft.session.Sum;
+import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.TestAuthority;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real servers and clients on loopback. */
+class RaftServerTest {
+    private static final long CLUSTER = 7;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final ByteBuffer QUESTION = ByteBuffer.allocate(0);
+
+    private final Map<Long, String> addresses = new HashMap<>();
+    private final Map<Long, RaftServer> servers = new HashMap<>();
+    private final List<RaftClient> clients = new ArrayList<>();
+    private PeerSecurity security = new PeerSecurity.Plaintext();
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void stop() {
+        clients.forEach(RaftClient::close);
+        servers.values().forEach(RaftServer::close);
+    }
+
+    @Test
+    void clientThatKnowsOneServerCountsExactlyThroughTheLossOfIt() {
+        security = TestAuthority.create(directory, "authority").issue("all", "ip:127.0.0.1");
+        startThree();
+        long leader = client(CLUSTER, 1)
+                .members()
+                .thenCompose(members -> client(CLUSTER, 1).status())
+                .join()
+                .leader();
+        var client = client(CLUSTER, Math.max(1, leader));
+        var unused = client.propose(bytes(0)).join();
+
+        var sums = Stream.generate(() -> client.propose(bytes(1))).limit(200).toList();
+        servers.get(Math.max(1, leader)).close();
+
+        assertThat(sums.stream().map(sum -> sum.join().getLong()).sorted())
+                .isEqualTo(LongStream.rangeClosed(1, 200).boxed().toList());
+        assertThat(client.query(QUESTION).join()).isEqualTo(bytes(200));
+    }
+
+    @Test
+    void serverJoinsWithOneCallAndTheJobFollowsTheLeadership() {
+        startAlone();
+        var unused = servers.get(1L).propose(bytes(5)).join();
+        var tokens = new CopyOnWriteArrayList<Long>();
+        var builder = builder(CLUSTER, 2).join(address(1)).listener(RaftListener.whileLeader(token -> {
+            tokens.add(token);
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                tokens.add(-token);
+            }
+        }));
+        servers.put(2L, builder.start(new Sum()));
+        var client = client(CLUSTER, 1);
+        await().until(() -> client.members().join().voters().contains(2L));
+        assertThat(servers.get(2L).propose(bytes(1)).join()).isEqualTo(bytes(6));
+
+        await().ignoreExceptions().until(() -> client.transferLeadership(2).join() == 2);
+        await().until(() -> tokens.contains(client.status().join().term()));
+        servers.get(2L).close();
+        await().until(() -> tokens.stream().mapToLong(Long::longValue).sum() == 0);
+
+        servers.get(1L).close();
+        servers.put(2L, builder.start(new Sum())); // with its data it asks nobody
+    }
+
+    @Test
+    void serverThatWasRemovedWhileItWasDownIsToldAndMayCloseItself() {
+        startThree();
+        servers.values().forEach(server -> server.propose(bytes(1)).join());
+        servers.get(3L).close();
+        var client = client(CLUSTER, 1);
+        await().ignoreExceptions()
+                .until(() -> !client.members().join().contains(3)
+                        || !client.changeMembers(MembershipChange.of(new Step.Remove(3)))
+                                .join()
+                                .contains(3));
+
+        var server = builder(CLUSTER, 3)
+                .bootstrap(address(1), address(2), address(3))
+                .start(new Sum());
+        servers.put(3L, server);
+        var refusal = new CompletableFuture<Throwable>();
+        server.node().addListener(new RaftListener() {
+            @Override
+            public void removed() {
+                Throwable failure =
+                        server.propose(bytes(1)).handle((sum, cause) -> cause).join();
+                server.close();
+                refusal.complete(RaftNode.causeOf(failure));
+            }
+        });
+
+        assertThat(refusal).succeedsWithin(PATIENCE).isInstanceOf(RaftException.Removed.class);
+    }
+
+    @Test
+    void dependentActionMayWaitForTheNode() {
+        startAlone();
+        var server = servers.get(1L);
+
+        assertThat(server.node()
+                        .query(() -> 1)
+                        .thenApply(first -> server.propose(bytes(2)).join()))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(bytes(2));
+    }
+
+    @Test
+    void recoveryKeepsTheStateAndRefusesTheOldClusterIdAndIsNotRepeated() {
+        startAlone();
+        var unused = servers.get(1L).propose(bytes(5)).join();
+        servers.get(1L).close();
+        Path survivor = directory.resolve("7-1");
+        assertThatThrownBy(() -> builder(CLUSTER, 2).recover(Sum::new, survivor))
+                .hasMessageContaining("another id");
+        assertThatThrownBy(() -> builder(8, 2).recover(Sum::new, directory.resolve("typo")))
+                .hasMessageContaining("typo is not the data directory");
+
+        for (long expected = 6; expected <= 7; expected++) {
+            try (var server = builder(8, 2).recover(Sum::new, survivor)) {
+                assertThat(server.propose(bytes(1)).join()).isEqualTo(bytes(expected));
+            }
+        }
+    }
+
+    @Test
+    void mistakesOfAClientAreNamedAndStopNoServer() {
+        startAlone();
+        var client = client(CLUSTER, 1);
+
+        assertThatThrownBy(client(8, 1).status()::join).hasMessageContaining("belongs to another cluster");
+        assertThatThrownBy(client.query(bytes(1))::join).hasMessageContaining("only the empty question is known");
+        for (int mebibytes : List.of(9, 17)) {
+            assertThatThrownBy(client.propose(ByteBuffer.allocate(mebibytes << 20))::join)
+                    .hasCauseInstanceOf(IllegalArgumentException.class);
+        }
+        assertThatThrownBy(client.changeMembers(MembershipChange.of(new Step.Remove(9)))::join)
+                .hasCauseInstanceOf(RaftException.ChangeRefused.class);
+        assertThatThrownBy(() -> RaftServer.builder(CLUSTER, 1, address(2), directory.resolve("other"))
+                        .join(address(1))
+                        .start(new Sum()))
+                .hasMessageContaining("has this id");
+        assertThat(client.propose(bytes(1)).join()).isEqualTo(bytes(1));
+    }
+
+    @Test
+    void serverServesNoClientUnlessItIsAskedTo() {
+        servers.put(
+                1L,
+                RaftServer.builder(CLUSTER, 1, address(1), directory)
+                        .bootstrap(address(1))
+                        .start(new Sum()));
+
+        assertThatThrownBy(client(CLUSTER, 1).propose(bytes(1))::join).hasMessageContaining("serveClients()");
+    }
+
+    @Test
+    void clientWithoutTheRightCertificateIsRefused() {
+        security = TestAuthority.create(directory, "authority").issue("all", "ip:127.0.0.1");
+        startAlone();
+        var own = (PeerSecurity.Tls) security;
+        var foreign = TestAuthority.create(directory, "other").issue("all", "ip:127.0.0.1");
+        var stranger =
+                new PeerSecurity.Tls(foreign.certificate(), foreign.privateKey(), own.trustedCa(), own.clientAuth());
+
+        for (PeerSecurity wrong : List.of(stranger, new PeerSecurity.Plaintext())) {
+            try (var client = new RaftClient(CLUSTER, List.of(address(1)), wrong, Duration.ofMillis(500))) {
+                assertThatThrownBy(client.propose(bytes(1))::join).hasCauseInstanceOf(RaftException.NoLeader.class);
+            }
+        }
+        assertThat(client(CLUSTER, 1).query(QUESTION).join()).isEqualTo(bytes(0));
+    }
+
+    private void startAlone() {
+        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(new Sum()));
+    }
+
+    private void startThree() {
+        for (long id = 1; id <= 3; id++) {
+            servers.put(
+                    id,
+                    builder(CLUSTER, id)
+                            .bootstrap(address(1), address(2), address(3))
+                            .start(new Sum()));
+        }
+    }
+
+    private RaftServer.Builder builder(long cluster, long id) {
+        return RaftServer.builder(cluster, id, address(id), directory.resolve(cluster + "-" + id))
+                .configureRaft(raft -> raft.withTimers(Duration.ofMillis(500), Duration.ofMillis(50)))
+                .security(security)
+                .serveClients();
+    }
+
+    private RaftClient client(long cluster, long server) {
+        clients.add(new RaftClient(cluster, List.of(address(server)), security, PATIENCE));
+        return clients.getLast();
+    }
+
+    private String address(long id) {
+        return addresses.computeIfAbsent(id, unused -> {
+            try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                return "127.0.0.1:" + socket.getLocalPort();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+}

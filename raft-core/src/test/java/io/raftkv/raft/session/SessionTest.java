@@ -1,0 +1,149 @@
+package io.raftkv.raft.session;
+
+import static io.raftkv.raft.session.Sum.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.sim.Simulation;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class SessionTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** What happens to an attempt. */
+    private enum Fate {
+        ANSWERED,
+        REFUSED,
+        ANSWER_LOST,
+        ANSWER_AND_SESSIONS_LOST,
+        STOPPED
+    }
+
+    private final Simulation simulation = new Simulation(1);
+    private final Sum sum = new Sum();
+    private final ClientSessions cluster = new ClientSessions(sum);
+    private Supplier<Fate> fates = () -> Fate.ANSWERED;
+
+    private final Session session = new Session(this::attempt, TIMEOUT, new Session.Clock() {
+        private final RandomGenerator random = simulation.random("session");
+
+        @Override
+        public long nanoTime() {
+            return simulation.now();
+        }
+
+        @Override
+        public void schedule(long delayNanos, Runnable action) {
+            simulation.schedule(delayNanos, action);
+        }
+
+        @Override
+        public long randomLong() {
+            return random.nextLong();
+        }
+    });
+
+    @Test
+    void concurrentCommandsCountOnceWhateverIsLost() {
+        var random = new SplittableRandom(1);
+        fates = () -> List.of(Fate.ANSWERED, Fate.REFUSED, Fate.ANSWER_LOST).get(random.nextInt(3));
+        var sums = Stream.generate(() -> session.propose(bytes(1))).limit(500).toList();
+        simulation.runFor(TIMEOUT);
+
+        assertThat(sums.stream().map(answer -> answer.resultNow().getLong()).sorted())
+                .isEqualTo(LongStream.rangeClosed(1, 500).boxed().toList());
+        assertThat(sum.value()).isEqualTo(500);
+    }
+
+    @Test
+    void commandThatFindsItsSessionEndedRegistersAnother() {
+        var unused = propose();
+        endAllSessions();
+
+        assertThat(propose().resultNow()).isEqualTo(bytes(2));
+    }
+
+    @Test
+    void commandWhoseSessionEndsBetweenAttemptsIsNotRepeated() {
+        script(Fate.ANSWERED, Fate.ANSWER_AND_SESSIONS_LOST, Fate.ANSWERED);
+
+        assertThat(propose().exceptionNow()).isInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(sum.value()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REFUSED", "STOPPED"})
+    void refusalAfterALostAnswerLeavesTheOutcomeUnknown(Fate last) {
+        script(Fate.ANSWERED, Fate.ANSWER_LOST, last);
+
+        assertThat(propose().exceptionNow()).isInstanceOf(RaftException.OutcomeUnknown.class);
+    }
+
+    @Test
+    void commandThatNeverGotASessionHadNoEffect() {
+        script(Fate.ANSWER_LOST);
+
+        assertThat(propose().exceptionNow()).isInstanceOf(RaftException.NoLeader.class);
+    }
+
+    @Test
+    void stateWithoutSessionsIsNamed() {
+        var mistaken =
+                new Session(command -> CompletableFuture.completedFuture(bytes(1)), TIMEOUT, Session.Clock.SYSTEM);
+
+        assertThat(mistaken.propose(bytes(1)).exceptionNow()).hasMessageContaining("wrap its state in ClientSessions");
+    }
+
+    @Test
+    void closedSessionRefusesCommands() {
+        session.close();
+
+        assertThat(propose().exceptionNow()).isInstanceOf(RaftException.Stopped.class);
+    }
+
+    /** The last fate lasts. */
+    private void script(Fate... script) {
+        var left = new ArrayDeque<>(List.of(script));
+        fates = () -> left.size() > 1 ? left.remove() : left.element();
+    }
+
+    private CompletableFuture<ByteBuffer> propose() {
+        var answer = session.propose(bytes(1));
+        simulation.runFor(TIMEOUT);
+        return answer;
+    }
+
+    private CompletableFuture<ByteBuffer> attempt(ByteBuffer request) {
+        Fate fate = fates.get();
+        if (fate == Fate.REFUSED || fate == Fate.STOPPED) {
+            return CompletableFuture.failedFuture(
+                    fate == Fate.REFUSED ? new RaftException.NoLeader("none") : new RaftException.Stopped("stopped"));
+        }
+        ByteBuffer reply = cluster.apply(request);
+        if (fate == Fate.ANSWER_AND_SESSIONS_LOST) {
+            endAllSessions();
+        }
+        return fate == Fate.ANSWERED
+                ? CompletableFuture.completedFuture(reply)
+                : CompletableFuture.failedFuture(new RaftException.OutcomeUnknown("lost"));
+    }
+
+    private void endAllSessions() {
+        var register = new SessionFormat.Request(SessionFormat.Kind.REGISTER, 0, 0, 0, 0, ByteBuffer.allocate(0));
+        for (int i = 0; i < ClientSessions.MAX_SESSIONS; i++) {
+            var unused = cluster.apply(register.encode());
+        }
+    }
+}
