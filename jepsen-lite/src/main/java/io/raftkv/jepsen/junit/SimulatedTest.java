@@ -3,9 +3,11 @@ package io.raftkv.jepsen.junit;
 import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
+import io.raftkv.jepsen.replay.Subject;
 import io.raftkv.jepsen.run.Examination;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import io.raftkv.jepsen.sim.SimulatedRun;
+import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.SimulatedCluster.StateMachines;
 import io.raftkv.raft.sim.Trace;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +31,9 @@ public final class SimulatedTest {
     private final Trace trace;
     private final TestNemesis nemesis;
     private @Nullable SimulatedRun<?> run;
-    private String broken = "";
+
+    /** What ended the run during {@link #runFor}. */
+    private @Nullable AssertionError broken;
 
     SimulatedTest(ClusterTest settings, Variant variant, Trace trace) {
         this.settings = settings;
@@ -55,7 +60,18 @@ public final class SimulatedTest {
      * @param <R> the answer of the state machine
      */
     public <R> ClientsOf<R> clientsOf(StateMachines<R> stateMachines) {
-        return new ClientsOf<>(this, settings, stateMachines);
+        return new ClientsOf<>(this, settings, new Subject<>(stateMachines));
+    }
+
+    /**
+     * Clients of your own state, which each server keeps in an {@link InMemoryStateMachine}. If it is a {@link
+     * io.raftkv.raft.session.ClientSessions}, the clients use sessions, and repeat their commands.
+     *
+     * @param states creates the state of a server that has never run, such as {@code Counter::new}
+     * @param <R> the answer of the state
+     */
+    public <R> ClientsOf<R> clientsOfState(Supplier<? extends InMemoryStateMachine.State<R>> states) {
+        return clientsOf((server, disk) -> new InMemoryStateMachine<>(disk, states.get()));
     }
 
     /** The faults. */
@@ -80,14 +96,14 @@ public final class SimulatedTest {
     /**
      * Advances virtual time.
      *
-     * @throws AssertionError if a guarantee of Raft is broken during that time
+     * @throws AssertionError if a guarantee of Raft is broken or a state machine throws during that time
      */
     public void runFor(Duration time) {
         nemesis.strikeWithin(time);
         try {
             run().pass(time);
         } catch (AssertionError e) {
-            broken = String.valueOf(e.getMessage());
+            broken = e;
             throw e;
         }
     }
@@ -140,13 +156,13 @@ public final class SimulatedTest {
     Judgement judge(@Nullable Throwable thrown, Method method) {
         var findings = new ArrayList<Finding>();
         if (thrown != null) {
-            boolean isGuarantee = !broken.isEmpty();
-            findings.add(new Finding(
-                    isGuarantee ? Finding.GUARANTEES_OF_RAFT : "the test",
-                    new Verdict.Invalid(
-                            String.valueOf(thrown),
-                            isGuarantee ? SimulatedRun.kindsOf(thrown) : Set.of(placeOf(thrown, method)),
-                            List.of())));
+            findings.add(
+                    broken != null
+                            ? SimulatedRun.findingOf(broken)
+                            : new Finding(
+                                    "the test",
+                                    new Verdict.Invalid(
+                                            String.valueOf(thrown), Set.of(placeOf(thrown, method)), List.of())));
         }
         SimulatedRun<?> started = run;
         if (started == null) {

@@ -1,26 +1,177 @@
 package io.raftkv.jepsen.sim;
 
+import static java.util.Objects.requireNonNull;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.replay.Answers;
+import io.raftkv.jepsen.replay.AppliedCommands;
+import io.raftkv.jepsen.replay.Causes;
+import io.raftkv.jepsen.replay.Replay;
+import io.raftkv.jepsen.replay.Subject;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Command;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.session.Retries;
+import io.raftkv.raft.session.Session;
 import io.raftkv.raft.sim.Fault;
+import io.raftkv.raft.sim.ObservedStateMachine;
 import io.raftkv.raft.sim.SimulatedCluster;
-import io.raftkv.raft.sim.SimulatedCluster.StateMachines;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.random.RandomGenerator;
 
-/** Nodes with a user's own state machine, of which only the answers are known. */
-record OwnServers<R>(SimulatedCluster<R> cluster) implements Servers<Command<R>> {
+/** Nodes with a user's own state machine. */
+final class OwnServers<R> implements Servers<Command<R>> {
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
-    static <R> OwnServers<R> of(Simulation simulation, int nodes, StateMachines<R> stateMachines, Trace trace) {
-        return new OwnServers<>(new SimulatedCluster<>(simulation, nodes, trace, stateMachines));
+    /** A client that retries loses one answer of this many, so that commands are repeated without faults, too. */
+    private static final int ANSWERS_PER_LOSS = 20;
+
+    /** Ends a server, and says that its state machine is to blame. */
+    static final class StateMachineException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private StateMachineException(String command, Throwable cause) {
+            super(
+                    command + " threw " + Causes.of(cause)
+                            + "\n  every server stops at this command; let apply return a result that says what is wrong",
+                    cause);
+        }
+    }
+
+    private final Simulation simulation;
+    private final Subject<R> subject;
+    private final RandomGenerator random;
+    private final Session.Clock clock = new SimulatedTime();
+    private final AppliedCommands<R> commands = new AppliedCommands<>();
+
+    /** The latest state machine of each server. */
+    private final Map<Long, StateMachine<R>> machines = new HashMap<>();
+
+    /** By the server that their clients have chosen. */
+    private final Map<Long, Session> sessions = new HashMap<>();
+
+    private final SimulatedCluster<R> cluster;
+
+    OwnServers(Simulation simulation, int nodes, Subject<R> subject, Trace trace) {
+        this.simulation = simulation;
+        this.subject = subject;
+        this.random = simulation.random("retries");
+        this.cluster = new SimulatedCluster<>(simulation, nodes, trace, this::observed);
+    }
+
+    private StateMachine<R> observed(long server, Disk disk) {
+        StateMachine<R> machine = subject.stateMachines().of(server, disk);
+        machines.put(server, machine);
+        return new ObservedStateMachine<>(machine) {
+            @Override
+            protected void beforeApply(List<LogEntry> entries) {
+                commands.applied(entries);
+            }
+
+            @Override
+            public List<R> apply(List<LogEntry> entries, IntPredicate isAwaited) {
+                try {
+                    return super.apply(entries, isAwaited);
+                } catch (StorageException ofDisk) {
+                    throw ofDisk;
+                } catch (RuntimeException | AssertionError | StackOverflowError e) {
+                    boolean isKnown = machine instanceof InMemoryStateMachine || entries.size() == 1;
+                    long before = machine instanceof InMemoryStateMachine
+                            ? machine.appliedIndex()
+                            : entries.getFirst().index() - 1;
+                    throw new StateMachineException(
+                            (isKnown ? "apply of " : "apply of the batch that begins with ")
+                                    + commands.nameOfFirstAfter(before),
+                            e);
+                }
+            }
+        };
+    }
+
+    @Override
+    public SimulatedCluster<R> cluster() {
+        return cluster;
     }
 
     @Override
     public CompletableFuture<Answer> ask(long server, Command<R> command) {
-        return Refusals.told(cluster.node(server).propose(command.payload().duplicate()))
-                .thenApply(answer -> new Answer(command.answer().apply(answer)));
+        commands.sent(command);
+        StateMachine<R> machine = requireNonNull(machines.get(server));
+        if (command.isQuery()) {
+            Object state = Answers.queryable(Subject.stateOf(machine));
+            return Refusals.told(cluster.node(server).query(() -> new Answer(Answers.ofQuery(command, state))));
+        }
+        return Refusals.told(propose(server, machine, command.payload().duplicate()))
+                .thenApply(result -> new Answer(Answers.of(command, result)));
+    }
+
+    @SuppressWarnings("unchecked") // the results of ClientSessions are bytes
+    private CompletableFuture<R> propose(long server, StateMachine<R> machine, ByteBuffer payload) {
+        if (Subject.hasSessions(machine)) {
+            Session session = sessions.computeIfAbsent(
+                    server,
+                    chosen -> new Session(
+                            request -> (CompletableFuture<ByteBuffer>) attempt(request), RETRY_TIMEOUT, clock));
+            return (CompletableFuture<R>) session.propose(payload);
+        }
+        return subject.isRetried()
+                ? new Retries(clock, RETRY_TIMEOUT, Retries.AfterUnknown.REPEAT).run(() -> attempt(payload))
+                : cluster.node(server).propose(payload);
+    }
+
+    /** Sends a command to any server. */
+    private CompletableFuture<R> attempt(ByteBuffer payload) {
+        long server = cluster.ids().get(random.nextInt(cluster.ids().size()));
+        if (!cluster.isRunning(server)) {
+            return CompletableFuture.failedFuture(new RaftException.NoLeader("S" + server + " is not running"));
+        }
+        var outcome = new CompletableFuture<R>();
+        boolean isLost = random.nextInt(ANSWERS_PER_LOSS) == 0;
+        Runnable loss =
+                () -> outcome.completeExceptionally(new RaftException.OutcomeUnknown("no answer from S" + server));
+        simulation.schedule(ATTEMPT_TIMEOUT.toNanos(), loss);
+        var unused = cluster.node(server).propose(payload.duplicate()).whenComplete((result, failure) -> {
+            if (isLost) {
+                loss.run();
+            } else if (failure == null) {
+                outcome.complete(result);
+            } else {
+                outcome.completeExceptionally(failure);
+            }
+        });
+        return outcome;
+    }
+
+    private final class SimulatedTime implements Session.Clock {
+        @Override
+        public long nanoTime() {
+            return simulation.now();
+        }
+
+        @Override
+        public void schedule(long delayNanos, Runnable action) {
+            simulation.schedule(delayNanos, action);
+        }
+
+        @Override
+        public long randomLong() {
+            return random.nextLong();
+        }
     }
 
     /** Only a read, because every command may change the state machine. */
@@ -42,6 +193,13 @@ record OwnServers<R>(SimulatedCluster<R> cluster) implements Servers<Command<R>>
 
     @Override
     public String stateOf(long server) {
-        return "not compared";
+        return "up to entry " + cluster.node(server).status().appliedIndex();
+    }
+
+    @Override
+    public Verdict compare(List<Long> members) {
+        var ofMembers = new HashMap<>(machines);
+        ofMembers.keySet().retainAll(members);
+        return Replay.judge(subject, commands, ofMembers);
     }
 }

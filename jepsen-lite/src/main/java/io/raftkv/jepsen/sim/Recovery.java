@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -324,19 +323,7 @@ final class Recovery {
         if (!laggards.isEmpty()) {
             return invalid("behind", String.join("\n  ", laggards));
         }
-        var words = new ArrayList<String>();
-        Set<String> different = new LinkedHashSet<>();
-        for (long id : members()) {
-            String state = servers.stateOf(id);
-            different.add(state);
-            words.add("S" + id + ": " + state);
-        }
-        return different.size() == 1
-                ? servers.differentRecord(members())
-                        .<Verdict>map(record -> new Verdict.Invalid("the members' stores differ: " + record))
-                        .orElse(new Verdict.Valid(String.join("; ", words)))
-                : new Verdict.Invalid("the members' stores differ: " + servers.differenceOf(members()) + "\n  "
-                        + String.join("; ", words));
+        return servers.compare(members());
     }
 
     /** A further line of an explanation for each member that is behind the latest leader, with what it waits for. */

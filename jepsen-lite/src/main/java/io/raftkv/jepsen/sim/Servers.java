@@ -9,9 +9,12 @@ import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +80,20 @@ interface Servers<A extends Invocation> {
      * the same.
      */
     String stateOf(long server);
+
+    /** Checks that members which have applied the same entries have the same state. */
+    default Verdict compare(List<Long> members) {
+        List<String> each = members.stream().map(this::stateOf).toList();
+        String states = IntStream.range(0, each.size())
+                .mapToObj(i -> "S" + members.get(i) + ": " + each.get(i))
+                .collect(Collectors.joining("; "));
+        if (Set.copyOf(each).size() != 1) {
+            return new Verdict.Invalid("the members' stores differ: " + differenceOf(members) + "\n  " + states);
+        }
+        return differentRecord(members)
+                .<Verdict>map(record -> new Verdict.Invalid("the members' stores differ: " + record))
+                .orElse(new Verdict.Valid(states));
+    }
 
     /** Says how the states of servers differ; empty if that cannot be said. */
     default String differenceOf(List<Long> ids) {

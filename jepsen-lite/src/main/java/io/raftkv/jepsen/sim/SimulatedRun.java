@@ -6,6 +6,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.replay.Subject;
 import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.jepsen.run.ClientProcess;
 import io.raftkv.jepsen.run.Examination;
@@ -100,11 +101,16 @@ public final class SimulatedRun<A extends Invocation> {
                 behaviour);
     }
 
-    /** Creates a run with a trace and your own state machine. The states of the servers are not compared. */
+    /** Creates a run with a trace and your own state machine. */
     public static <R> SimulatedRun<Command<R>> of(
             long seed, int nodes, StateMachines<R> stateMachines, Behaviour<Command<R>> behaviour, Trace trace) {
-        return new SimulatedRun<>(
-                seed, simulation -> OwnServers.of(simulation, nodes, stateMachines, trace), behaviour);
+        return of(seed, nodes, new Subject<>(stateMachines), behaviour, trace);
+    }
+
+    /** The same with other settings for the state machine. */
+    public static <R> SimulatedRun<Command<R>> of(
+            long seed, int nodes, Subject<R> subject, Behaviour<Command<R>> behaviour, Trace trace) {
+        return new SimulatedRun<>(seed, simulation -> new OwnServers<>(simulation, nodes, subject, trace), behaviour);
     }
 
     /** A trace of the latest events, for a debugger. */
@@ -302,6 +308,11 @@ public final class SimulatedRun<A extends Invocation> {
             findings.add(Thrown.finding(thrown));
         }
         return findings;
+    }
+
+    /** The finding about what {@link #pass} has thrown: a broken guarantee, or a server that has stopped. */
+    public static Finding findingOf(AssertionError broken) {
+        return Thrown.finding(broken);
     }
 
     /**

@@ -26,6 +26,9 @@ final class Thrown {
     /** The finding about a broken guarantee, or about a server that has stopped by itself. */
     static Finding finding(AssertionError broken) {
         Throwable cause = broken.getCause();
+        if (cause instanceof OwnServers.StateMachineException) {
+            return new Finding("state machine", new Verdict.Invalid(String.valueOf(cause.getMessage())));
+        }
         String text = broken.getMessage() + (cause == null ? "" : details(cause));
         return new Finding(
                 cause == null ? Finding.GUARANTEES_OF_RAFT : Finding.SERVERS,

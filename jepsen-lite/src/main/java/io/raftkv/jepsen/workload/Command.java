@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the argument, as plain data; null if there is none
  * @param payload the proposal, from its position to its limit
  * @param answer converts the state machine's answer to plain data for the history
+ * @param isQuery whether the payload is a question for a {@link io.raftkv.raft.node.Queryable} state, and no proposal
  * @param <R> the answer of the state machine
  */
 public record Command<R>(
@@ -19,10 +20,26 @@ public record Command<R>(
         @Nullable String key,
         @Nullable Object value,
         ByteBuffer payload,
-        Function<R, @Nullable Object> answer)
+        Function<R, @Nullable Object> answer,
+        boolean isQuery)
         implements Invocation {
 
-    /** A command whose answer already is plain data: null, a Boolean, Long or String, or a List or Map of these. */
+    /** A command that is proposed. */
+    public Command(
+            String function,
+            @Nullable String key,
+            @Nullable Object value,
+            ByteBuffer payload,
+            Function<R, @Nullable Object> answer) {
+        this(function, key, value, payload, answer, false);
+    }
+
+    /** Like {@link #of}, for a question that a server answers with {@code RaftNode.query}. */
+    public static <R> Command<R> query(String function, @Nullable Object value, ByteBuffer question) {
+        return new Command<>(function, null, value, question, answer -> answer, true);
+    }
+
+    /** A command whose answer already is plain data: null, a Boolean, Long or String, or a List or Map of these; or bytes. */
     public static <R> Command<R> of(String function, @Nullable Object value, ByteBuffer payload) {
         return new Command<>(function, null, value, payload, answer -> answer);
     }

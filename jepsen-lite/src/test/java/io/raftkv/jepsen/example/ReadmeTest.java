@@ -17,6 +17,8 @@ class ReadmeTest {
         String source = Files.readString(Path.of("src/test/java/io/raftkv/jepsen/example/" + example + ".java"));
         String shown = source.substring(source.indexOf("class " + example)).strip();
         assertThat(shown.lines().count()).isLessThanOrEqualTo(maxLines);
-        assertThat(Files.readString(Path.of("docs/junit.md"))).contains("```java\n" + shown + "\n```");
+        String manual =
+                Files.readString(Path.of("docs/junit.md")) + Files.readString(Path.of("docs/state-machines.md"));
+        assertThat(manual).contains("```java\n" + shown + "\n```");
     }
 }

@@ -18,13 +18,18 @@ record Told(List<String> seeds, TestExecutionResult last) {
 
     /** Runs it. */
     static Told of(String method, Map<String, String> parameters) {
-        Class<?>[] types = Arrays.stream(FailingExamples.class.getDeclaredMethods())
+        return of(FailingExamples.class, method, parameters);
+    }
+
+    /** Runs a method of another class. */
+    static Told of(Class<?> examples, String method, Map<String, String> parameters) {
+        Class<?>[] types = Arrays.stream(examples.getDeclaredMethods())
                 .filter(declared -> declared.getName().equals(method))
                 .findFirst()
                 .orElseThrow()
                 .getParameterTypes();
         var request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(selectMethod(FailingExamples.class, method, types))
+                .selectors(selectMethod(examples, method, types))
                 .filters(includeEngines("junit-jupiter"))
                 .configurationParameters(parameters)
                 .build();

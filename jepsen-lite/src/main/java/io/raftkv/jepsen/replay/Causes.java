@@ -1,0 +1,98 @@
+package io.raftkv.jepsen.replay;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Names the likely causes of a difference between replicas, as further lines of an explanation. */
+public final class Causes {
+    /** An order that depends on the hash codes of objects may be the same by chance. */
+    private static final int TRIES = 30;
+
+    private Causes() {}
+
+    /**
+     * For replicas that have applied the same commands.
+     *
+     * @param isOfServer whether replicas with the same server id are equal
+     * @param position of the first command after which they differ
+     * @param states makes a new state that has applied a number of commands
+     */
+    static String withoutSnapshot(boolean isOfServer, int position, IntFunction<Object> states) {
+        OutsideCalls calls = OutsideCalls.of(states.apply(0).getClass());
+        String found = line("a clock: ", calls.clocks(), "; put the time into the command")
+                + line("random numbers: ", calls.randomNumbers(), "; put them or their seed into the command")
+                + order(position, states, states);
+        if (isOfServer) {
+            return line("the id of the server, on which the state must not depend") + found;
+        }
+        return found.isEmpty()
+                ? line(
+                        "something other than state and command, such as a static field, a file, or the hash code of an object")
+                : found;
+    }
+
+    /**
+     * For a replica that has loaded a snapshot.
+     *
+     * @param wasUsed whether it had a state before, and one without gave no difference
+     * @param originals makes a new state that has applied the commands in the snapshot
+     */
+    static String afterSnapshot(boolean wasUsed, Supplier<Object> originals, Object loaded) {
+        var original = Fields.of(originals.get(), Fields.Order.IGNORED);
+        var paths = Fields.differing(original, Fields.of(loaded, Fields.Order.IGNORED));
+        paths.removeAll(Fields.differing(original, Fields.of(originals.get(), Fields.Order.IGNORED)));
+        return wasUsed
+                ? line("load keeps a part of the former state: ", quoted(paths), "; let it replace everything")
+                : line("a field missing in the snapshot: ", quoted(paths), "; write it in save, and read it in load");
+    }
+
+    /**
+     * Empty unless a collection has the same items in another order, before or after the command at this position. The
+     * functions make new states that have applied a number of commands.
+     */
+    static String order(int position, IntFunction<Object> one, IntFunction<Object> other) {
+        var paths = new TreeSet<String>();
+        for (int tries = 0; tries < 2 * TRIES && paths.isEmpty(); tries++) {
+            Object first = one.apply(position + tries % 2);
+            Object second = other.apply(position + tries % 2);
+            paths.addAll(differing(first, second, Fields.Order.AS_ITERATED));
+            paths.removeAll(differing(first, second, Fields.Order.IGNORED));
+        }
+        return line(
+                "the iteration order of ",
+                quoted(paths),
+                ", which differs between replicas; use a sorted or linked collection");
+    }
+
+    private static Set<String> differing(Object one, Object other, Fields.Order order) {
+        return Fields.differing(Fields.of(one, order), Fields.of(other, order));
+    }
+
+    /** An exception of a state machine, with the first place in its stack that is not Java's own. */
+    public static String of(Throwable thrown) {
+        Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
+        return cause
+                + Stream.of(cause.getStackTrace())
+                        .filter(call -> !call.getClassName().matches("(java|jdk)\\..*"))
+                        .findFirst()
+                        .map(call -> " at " + call)
+                        .orElse("");
+    }
+
+    private static List<String> quoted(Collection<String> paths) {
+        return paths.stream().map(path -> "'" + path + "'").toList();
+    }
+
+    private static String line(String before, Collection<String> items, String after) {
+        return items.isEmpty() ? "" : line(before + String.join(", ", items) + after);
+    }
+
+    private static String line(String cause) {
+        return "\n  likely cause: " + cause;
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftkv.jepsen.replay;
+
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.snapshot.Snapshot;
+import io.raftkv.raft.snapshot.SnapshotManifest;
+import io.raftkv.raft.snapshot.SnapshotReceiver;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** A snapshot of a state machine, in memory. */
+record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
+    private static final int SHOWN_CHARACTERS = 80;
+
+    static Saved of(StateMachine<?> machine) {
+        try (Snapshot snapshot = machine.snapshot()) {
+            var bytes = ByteBuffer.allocate(Math.toIntExact(snapshot.manifest().totalBytes()));
+            snapshot.read(0, bytes);
+            return new Saved(snapshot.manifest(), bytes.flip());
+        }
+    }
+
+    /** Replaces the state of a machine, as a follower does that has fallen behind. Returns that machine. */
+    <R> StateMachine<R> installIn(StateMachine<R> machine) {
+        try (SnapshotReceiver receiver = machine.receive(manifest)) {
+            receiver.write(bytes.duplicate().position(Math.toIntExact(receiver.offset())));
+            receiver.complete();
+        }
+        machine.install(manifest.lastIncludedIndex());
+        return machine;
+    }
+
+    /**
+     * Says how two states differ; empty if they do not. Equal states may have different bytes, as two {@code HashMap}s
+     * do. So each is loaded into a new object, and those are compared. That also leaves out the fields that are not
+     * saved, such as the id of the server or a cache.
+     */
+    Optional<String> differenceFrom(Saved other, Subject<?> subject) {
+        if (bytes.equals(other.bytes)) {
+            return Optional.empty();
+        }
+        Function<Object, ?> view = subject.view();
+        if (view != null) {
+            Object own = view.apply(loaded(subject));
+            Object others = view.apply(other.loaded(subject));
+            return Objects.deepEquals(own, others)
+                    ? Optional.empty()
+                    : Optional.of(contrast("the state is", Fields.textOf(own), Fields.textOf(others)));
+        }
+        var own = Fields.of(loaded(subject), Fields.Order.IGNORED);
+        var others = Fields.of(other.loaded(subject), Fields.Order.IGNORED);
+        var paths = Fields.differing(own, others);
+        if (!paths.isEmpty()) { // A field that differs after two loads of one snapshot is not from the snapshot.
+            paths.removeAll(Fields.differing(own, Fields.of(loaded(subject), Fields.Order.IGNORED)));
+        }
+        return paths.stream()
+                .findFirst()
+                .map(path -> contrast(
+                        "the field '" + path + "' is",
+                        own.getOrDefault(path, "null"),
+                        others.getOrDefault(path, "null")));
+    }
+
+    private Object loaded(Subject<?> subject) {
+        return Subject.stateOf(installIn(subject.fresh(1)));
+    }
+
+    /** Shows two long texts from shortly before their first difference. */
+    static String contrast(String what, String one, String other) {
+        int common = Math.max(0, Arrays.mismatch(one.toCharArray(), other.toCharArray()));
+        int from = common < SHOWN_CHARACTERS / 2 ? 0 : common - SHOWN_CHARACTERS / 4;
+        return what + " " + excerpt(one, from) + " on one, and " + excerpt(other, from) + " on the other";
+    }
+
+    static String excerpt(String text, int from) {
+        int to = Math.min(text.length(), from + SHOWN_CHARACTERS);
+        return (from > 0 ? "..." : "") + text.substring(from, to) + (to < text.length() ? "..." : "");
+    }
+}

@@ -1,0 +1,46 @@
+package io.raftkv.jepsen.replay;
+
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.session.ClientSessions;
+import io.raftkv.raft.sim.SimulatedCluster.StateMachines;
+import io.raftkv.raft.sim.SimulatedDisk;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user's state machine, and how it is tested.
+ *
+ * @param stateMachines makes one for each start of a server
+ * @param view what must be equal in equal states; null to compare their fields
+ * @param isReplayed whether replicas are compared at all
+ * @param isRetried whether clients repeat commands even without sessions
+ */
+public record Subject<R>(
+        StateMachines<R> stateMachines, @Nullable Function<Object, ?> view, boolean isReplayed, boolean isRetried) {
+
+    /** With the default settings. */
+    public Subject(StateMachines<R> stateMachines) {
+        this(stateMachines, null, true, false);
+    }
+
+    /** A state machine that has never run, on a disk of its own. */
+    StateMachine<R> fresh(long server) {
+        return stateMachines.of(server, new SimulatedDisk("disk of a replay", new SplittableRandom(server)));
+    }
+
+    /** The object that the user has written, without the library's wrappers. */
+    public static Object stateOf(StateMachine<?> machine) {
+        return withoutSessions(machine instanceof InMemoryStateMachine<?> inMemory ? inMemory.state() : machine);
+    }
+
+    static Object withoutSessions(Object state) {
+        return state instanceof ClientSessions sessions ? sessions.state() : state;
+    }
+
+    /** Whether commands are to be sent in sessions. */
+    public static boolean hasSessions(StateMachine<?> machine) {
+        return machine instanceof InMemoryStateMachine<?> inMemory && inMemory.state() instanceof ClientSessions;
+    }
+}

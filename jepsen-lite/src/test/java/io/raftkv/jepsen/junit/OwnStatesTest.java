@@ -1,0 +1,41 @@
+package io.raftkv.jepsen.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.engine.TestExecutionResult;
+
+class OwnStatesTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            clock                  | same state: two replicas          | likely cause: a clock: Instant.now in Stamped
+            randomNumbers          | same state: two replicas          | likely cause: random numbers: ThreadLocalRandom.nextLong in Lottery
+            orderOfASet            | same state: two replicas          | likely cause: the iteration order of 'waiting'
+            serverId               | same state: two replicas          | likely cause: the id of the server
+            orderAfterLoad         | has loaded the snapshot           | likely cause: the iteration order of 'visits'
+            missingField           | the answer to 'read               | likely cause: a field missing in the snapshot: 'lastPage'
+            unclearedLoad          | has loaded the snapshot           | likely cause: load keeps a part of the former state: 'visits'
+            mutableResult          | same state: mutable result        | return a copy
+            dated                  | same state: two replicas          | the field 'savedAt' is
+            exception              | state machine: apply of 'visit 30 | ArithmeticException: / by zero at io.raftkv.jepsen.junit.StateExamples$Throwing.visit
+            retriedWithoutSessions | not linearizable                  | violation: linearizable
+            """)
+    void typicalMistakeIsFoundAndNamed(String method, String finding, String cause) {
+        String message = Told.of(StateExamples.class, method, Map.of()).message();
+
+        System.out.println(message);
+        assertThat(message).contains(finding, cause).doesNotContain("guarantees of Raft");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"otherBytes", "datedWithOwnEquality"})
+    void equalStatesThatAreSavedDifferentlyAreNotAccused(String method) {
+        Told told = Told.of(StateExamples.class, method, Map.of());
+
+        assertThat(told.last().getStatus()).as(told.message()).isEqualTo(TestExecutionResult.Status.SUCCESSFUL);
+    }
+}
