@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>jepsen-lite</artifactId>
+  <name>jepsen-lite</name>
   <description>Fault injection, histories, checkers and reports: in simulation, and on real processes.</description>
 
   <properties>

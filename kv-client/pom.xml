@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>kv-client</artifactId>
+  <name>kv-client</name>
   <description>The Java client and the kvctl command, with the .proto files of the client API.</description>
 
   <properties>

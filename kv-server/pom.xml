@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>kv-server</artifactId>
+  <name>kv-server</name>
   <description>The replicated key-value server with etcd's v3 API.</description>
 
   <properties>

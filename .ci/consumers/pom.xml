@@ -12,14 +12,32 @@
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <library>jepsen-lite</library>
+    <!-- The BOM of a framework, which pins its own versions of what the libraries need. The default pins next to nothing. -->
+    <bom.group>org.slf4j</bom.group>
+    <bom.artifact>slf4j-bom</bom.artifact>
+    <bom.version>2.0.17</bom.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <groupId>${bom.group}</groupId>
+        <artifactId>${bom.artifact}</artifactId>
+        <version>${bom.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>io.raftkv</groupId>
         <artifactId>raft-kv-bom</artifactId>
         <version>0.1.0-SNAPSHOT</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.junit</groupId>
+        <artifactId>junit-bom</artifactId>
+        <version>5.13.4</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -34,7 +52,6 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.13.4</version>
       <scope>test</scope>
     </dependency>
     <dependency>

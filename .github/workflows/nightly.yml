@@ -456,15 +456,16 @@ jobs:
 
   consumers:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 21
-      # Other people's projects that depend on the libraries, with a new local Maven repository.
+      # Other people's projects that depend on the libraries, with a new local Maven repository. The runner has Gradle.
       - run: .ci/consumers/run
+      - run: .ci/release 0.0.1 "$GITHUB_REPOSITORY" --dry-run
 
   http2:
     runs-on: ubuntu-latest

@@ -19,6 +19,18 @@
       <distribution>repo</distribution>
     </license>
   </licenses>
+  <!-- Maven Central asks for these. .ci/release puts the repository in place of OWNER/raft-kv. -->
+  <url>https://github.com/OWNER/raft-kv</url>
+  <scm>
+    <url>https://github.com/OWNER/raft-kv</url>
+    <connection>scm:git:https://github.com/OWNER/raft-kv.git</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>The raft-kv project</name>
+      <url>https://github.com/OWNER/raft-kv</url>
+    </developer>
+  </developers>
 
   <dependencyManagement>
     <dependencies>

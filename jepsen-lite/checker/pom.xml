@@ -12,6 +12,7 @@
   </parent>
 
   <artifactId>jepsen-lite-checker</artifactId>
+  <name>jepsen-lite-checker</name>
   <description>Histories as Jepsen records them, models of stores, and the checkers that judge a history.</description>
 
   <properties>

@@ -12,6 +12,7 @@
   </parent>
 
   <artifactId>jepsen-lite-model-checker</artifactId>
+  <name>jepsen-lite-model-checker</name>
   <description>A model checker that visits every state of a small cluster of Raft cores.</description>
 
   <properties>

@@ -1,5 +1,6 @@
 package org.example;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.client.KvClient;
@@ -8,7 +9,15 @@ import io.raftkv.client.UnavailableException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class UnreachableServerTest {
+class KvClientTest {
+
+    @Test
+    void clientWritesAndReads() {
+        try (var client = new KvClient(KvClientConfig.of(System.getenv("CONSUMERS_ENDPOINT")))) {
+            client.put("greeting", "hello");
+            assertThat(client.get("greeting").count()).isEqualTo(1);
+        }
+    }
 
     @Test
     void clientSaysThatNoServerAnswers() {
