@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.replay;
 
+import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +42,17 @@ final class Fields {
         AS_ITERATED
     }
 
-    /** The object has too many parts, or they are nested too deeply. */
-    static final class TooLargeException extends RuntimeException {
+    /** The fields do not tell whether two states are equal. */
+    static final class IncomparableException extends RuntimeException {
         private static final long serialVersionUID = 1;
+
+        IncomparableException(String reason) {
+            super(reason);
+        }
     }
+
+    /** Stands for an object of Java whose value cannot be read. */
+    static final String HIDDEN = "(hidden)";
 
     private static final int MAX_PARTS = 1_000_000;
     private static final int MAX_DEPTH = 200;
@@ -69,6 +79,9 @@ final class Fields {
     static SortedMap<String, String> of(Object state, Order order) {
         var texts = new TreeMap<String, String>();
         new Fields(order).collect("", state, texts);
+        if (state instanceof Map || state instanceof Collection) {
+            texts.put("this", new Fields(order).text(state));
+        }
         return texts;
     }
 
@@ -133,7 +146,7 @@ final class Fields {
 
     private void enter(Object value) {
         if (++parts > MAX_PARTS || enclosing.size() >= MAX_DEPTH) {
-            throw new TooLargeException();
+            throw new IncomparableException("the state has too many objects to compare its fields");
         }
         enclosing.add(value);
     }
@@ -162,6 +175,9 @@ final class Fields {
             case Enum<?> constant -> constant.name();
             case AtomicBoolean flag -> flag.toString();
             case AtomicReference<?> reference -> text(reference.get());
+            case AtomicLongArray numbers -> numbers.toString();
+            case AtomicIntegerArray numbers -> numbers.toString();
+            case ByteArrayOutputStream bytes -> hex(ByteBuffer.wrap(bytes.toByteArray()));
             case Optional<?> optional -> text(optional.orElse(null));
             case Map.Entry<?, ?> entry -> text(entry.getKey()) + "=" + text(entry.getValue());
             case Map<?, ?> map -> list(map.entrySet(), map instanceof SequencedMap);
@@ -173,8 +189,14 @@ final class Fields {
                                 .mapToObj(i -> Array.get(array, i))
                                 .toList(),
                         true);
-            default -> isOfJava(value.getClass()) && hasEquals(value) ? value.toString() : NO_VALUE;
+            default ->
+                !isOfJava(value.getClass()) || isLock(value) ? NO_VALUE : hasEquals(value) ? value.toString() : HIDDEN;
         };
+    }
+
+    private static boolean isLock(Object value) {
+        return value.getClass().equals(Object.class)
+                || value.getClass().getName().startsWith("java.util.concurrent.locks.");
     }
 
     private static boolean hasOrder(Collection<?> items) {

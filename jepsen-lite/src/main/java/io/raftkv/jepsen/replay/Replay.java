@@ -66,9 +66,8 @@ public final class Replay<R> {
                         + " compared; let it use the disk that it is given, or call withoutComparing()");
             }
             return replay.judge(members);
-        } catch (Fields.TooLargeException e) {
-            return new Verdict.Unknown("the state has too many objects to compare its fields; say what makes two states"
-                    + " equal, with comparing(...)");
+        } catch (Fields.IncomparableException e) {
+            return new Verdict.Unknown(e.getMessage() + "; say what makes two states equal, with comparing(...)");
         } catch (RuntimeException e) {
             return invalid("exception", "the state machine failed when the commands were replayed: " + Causes.of(e));
         }
@@ -231,6 +230,8 @@ public final class Replay<R> {
     private String answerTo(Command<R> query, StateMachine<R> replica) {
         try {
             return Fields.textOf(Answers.ofQuery(query, Subject.stateOf(replica)));
+        } catch (Fields.IncomparableException e) {
+            throw e;
         } catch (RuntimeException refusal) {
             return refusal.getClass().getSimpleName();
         }

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** A snapshot of a state machine, in memory. */
@@ -36,6 +37,8 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
      * Says how two states differ; empty if they do not. Equal states may have different bytes, as two {@code HashMap}s
      * do. So each is loaded into a new object, and those are compared. That also leaves out the fields that are not
      * saved, such as the id of the server or a cache.
+     *
+     * @throws Fields.IncomparableException if the difference may be in a field that cannot be compared
      */
     Optional<String> differenceFrom(Saved other, Subject<?> subject) {
         if (bytes.equals(other.bytes)) {
@@ -52,8 +55,16 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
         var own = Fields.of(loaded(subject), Fields.Order.IGNORED);
         var others = Fields.of(other.loaded(subject), Fields.Order.IGNORED);
         var paths = Fields.differing(own, others);
-        if (!paths.isEmpty()) { // A field that differs after two loads of one snapshot is not from the snapshot.
+        var unclear = new TreeSet<>(paths);
+        if (!paths.isEmpty()) { // A field that differs after two loads of one snapshot is not only from the snapshot.
             paths.removeAll(Fields.differing(own, Fields.of(loaded(subject), Fields.Order.IGNORED)));
+        }
+        own.keySet().stream()
+                .filter(path -> own.getOrDefault(path, "").contains(Fields.HIDDEN))
+                .forEach(unclear::add);
+        if (paths.isEmpty() && !unclear.isEmpty() && !Arrays.equals(sortedBytes(), other.sortedBytes())) {
+            throw new Fields.IncomparableException(
+                    "replicas save different bytes, and the field '" + unclear.first() + "' cannot be compared");
         }
         return paths.stream()
                 .findFirst()
@@ -61,6 +72,14 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
                         "the field '" + path + "' is",
                         own.getOrDefault(path, "null"),
                         others.getOrDefault(path, "null")));
+    }
+
+    /** Equal for two snapshots that have the same items in another order. */
+    private byte[] sortedBytes() {
+        byte[] sorted = new byte[bytes.remaining()];
+        bytes.duplicate().get(sorted);
+        Arrays.sort(sorted);
+        return sorted;
     }
 
     private Object loaded(Subject<?> subject) {

@@ -21,6 +21,7 @@ class OwnStatesTest {
             unclearedLoad          | has loaded the snapshot           | likely cause: load keeps a part of the former state: 'visits'
             mutableResult          | same state: mutable result        | return a copy
             dated                  | same state: two replicas          | the field 'savedAt' is
+            hidden                 | unknown: same state               | the field 'loaded' cannot be compared
             exception              | state machine: apply of 'visit 30 | ArithmeticException: / by zero at io.raftkv.jepsen.junit.StateExamples$Throwing.visit
             retriedWithoutSessions | not linearizable                  | violation: linearizable
             """)
@@ -32,8 +33,8 @@ class OwnStatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"otherBytes", "datedWithOwnEquality"})
-    void equalStatesThatAreSavedDifferentlyAreNotAccused(String method) {
+    @ValueSource(strings = {"otherBytes", "datedWithOwnEquality", "nullInASession"})
+    void correctStateIsNotAccused(String method) {
         Told told = Told.of(StateExamples.class, method, Map.of());
 
         assertThat(told.last().getStatus()).as(told.message()).isEqualTo(TestExecutionResult.Status.SUCCESSFUL);

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.junit;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.Queryable;
+import io.raftkv.raft.session.ClientSessions;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
@@ -210,6 +212,36 @@ class StateExamples {
         }
     }
 
+    /** Diverges in an object that has neither readable fields nor equals. */
+    static class Hidden extends Visits {
+        private final Random loaded = new Random(0);
+
+        @Override
+        public void save(DataOutput out) throws IOException {
+            super.save(out);
+            out.writeLong(System.nanoTime());
+        }
+
+        @Override
+        public void load(DataInput in) throws IOException {
+            super.load(in);
+            loaded.setSeed(in.readLong());
+        }
+    }
+
+    static final class Silent implements InMemoryStateMachine.State<ByteBuffer> {
+        @Override
+        public ByteBuffer apply(ByteBuffer command) {
+            return null;
+        }
+
+        @Override
+        public void save(DataOutput out) {}
+
+        @Override
+        public void load(DataInput in) {}
+    }
+
     static final class OfServer extends Visits {
         private final long server;
 
@@ -237,6 +269,18 @@ class StateExamples {
     private static void run(SimulatedTest test, ClientsOf<Object> clients) {
         clients.runAgainstItself(StateExamples::visitOrRead);
         test.runFor(Duration.ofSeconds(6));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void hidden(SimulatedTest test) {
+        run(test, test.clientsOfState(Hidden::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void nullInASession(SimulatedTest test) {
+        test.clientsOfState(() -> new ClientSessions(new Silent()))
+                .runAgainstItself(random -> Command.of("nothing", null, ByteBuffer.allocate(0)));
+        test.runFor(Duration.ofSeconds(3));
     }
 
     @ClusterTest(seeds = 1, shrinkSeconds = 0)

@@ -86,7 +86,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
     }
 
-    /** The leadership was not transferred: this server is not the leader, or the target did not take over in time. */
+    /** The leadership was not transferred: this server is not the leader, or the target did not take over in time, though it still may. */
     public static final class TransferFailed extends RaftException {
         private static final long serialVersionUID = 1;
 

@@ -3,7 +3,8 @@ package io.raftkv.raft.node;
 /**
  * Is told what happens to a node; see {@link RaftNode#addListener}. Each listener has its own loop, so its methods are
  * called one at a time and in the order of the events. They may block and may close the node, which delays only this
- * listener. An exception is logged, and later events are still told.
+ * listener; but with {@link SystemEnvironment#withSharedThreads}, all listeners share a few threads.
+ * An exception is logged, and later events are still told.
  */
 public interface RaftListener {
     /** Work that only the leader does. */
@@ -27,8 +28,8 @@ public interface RaftListener {
     }
 
     /**
-     * The role, the term, the leader or the members have changed. Also called first, with the status at that time. A value
-     * that lasts for less than one turn of the node may be missed.
+     * The role, the term, the leader or the members have changed. Also called first, when the node {@linkplain
+     * RaftNode#participation takes part}. A value that lasts for less than one turn of the node may be missed.
      */
     default void statusChanged(RaftStatus status) {}
 

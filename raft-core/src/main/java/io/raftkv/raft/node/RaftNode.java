@@ -137,7 +137,8 @@ public final class RaftNode<R> implements AutoCloseable {
     /**
      * Evaluates {@code question} on this server's state, as linearizable as after {@link #read()}. It runs on the loop
      * that applies commands, between two batches, so it may read the state without a lock. It must be quick, because no
-     * command is applied meanwhile. It must neither change the state nor wait for this node.
+     * command is applied meanwhile. It must neither change the state nor wait for this node. The state may be being
+     * saved at the same time, so not even a cache in it may change.
      *
      * @return the answer, or the exception that the question threw, which affects only this query, or a {@link
      *     RaftException}, never {@code OutcomeUnknown}. {@link #causeOf} unwraps the exception

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A server was removed if a committed configuration has it and a later one does not. It is not enough that one lacks
  * it: a new server that catches up sees those from before it was added. The configuration that a server was started with
- * does not count either, because it may be later than those in its log.
+ * does not count either, because it may be later than those in its log. An id that is used again, against the rules, may
+ * count as removed until its server has caught up.
  *
  * <p>The leader sends nothing to a removed server after one last heartbeat. If that is lost, the server learns of its
  * removal from a member that refuses its connection.

@@ -3,11 +3,14 @@ package io.raftkv.raft.service;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.core.MembershipChange.Step;
 import io.raftkv.raft.core.RoleName;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
 import io.raftkv.raft.session.ClientSessions;
+import io.raftkv.raft.transport.Addresses;
 import io.raftkv.raft.transport.MembershipCodec;
 import io.raftkv.raft.transport.proto.ClientProto.ClientFailure;
 import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes the requests of clients in other processes to a node. The transport's threads call it, so it never blocks. */
 final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
+    private static final int MAX_CHANGE_BYTES = 4096;
+
     private final long clusterId;
 
     /** The transport needs this service before the node can start, so the next fields are set later. */
@@ -72,12 +77,32 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
                 (request.getStatusAfterRead() ? serving.read() : CompletableFuture.completedFuture(0L))
                         .thenApply(index -> response.setStatus(ClientCodec.encode(serving.status())));
             case CHANGE ->
-                serving.changeMembers(MembershipCodec.ofClient(request.getChange()))
+                serving.changeMembers(changeIn(request))
                         .thenApply(members -> response.setConfiguration(ClientCodec.encode(members)));
             case TRANSFER_TO -> transfer(serving, request.getTransferTo()).thenApply(response::setNewLeader);
             case REQUEST_NOT_SET ->
                 throw new IllegalArgumentException("the server does not know this request; upgrade it");
         };
+    }
+
+    /** The addresses become a part of every later configuration, which must fit into one message. */
+    private static MembershipChange changeIn(ClientRequest request) {
+        if (request.getSerializedSize() > MAX_CHANGE_BYTES) {
+            throw new IllegalArgumentException(
+                    "a change of members must not have more than " + MAX_CHANGE_BYTES + " bytes");
+        }
+        MembershipChange change = MembershipCodec.ofClient(request.getChange());
+        for (Step step : change.steps()) {
+            switch (step) {
+                case Step.AddLearner added -> Addresses.parse(added.address());
+                case Step.Join added -> Addresses.parse(added.address());
+                case Step.AddVoter added -> Addresses.parse(added.address());
+                case Step.Move moved -> Addresses.parse(moved.address());
+                case Step.Promote ignored -> {}
+                case Step.Remove ignored -> {}
+            }
+        }
+        return change;
     }
 
     private CompletableFuture<ByteString> propose(ByteBuffer command) {

@@ -59,6 +59,7 @@ final class Endpoints {
 
     private String current;
     private long patienceNanos = FIRST_PATIENCE.toNanos();
+    private long lastTimeout = System.nanoTime();
     private boolean isClosed;
 
     /** @throws IllegalArgumentException if there is no address, or one is invalid */
@@ -151,7 +152,10 @@ final class Endpoints {
     private synchronized void answered(String address, ClientResponse response) {
         refusing.clear();
         unreachableAt.remove(address);
-        patienceNanos = FIRST_PATIENCE.toNanos();
+        // Not at once, or quick requests would keep a slow one from ever getting enough time.
+        if (System.nanoTime() - lastTimeout > maxPatienceNanos) {
+            patienceNanos = FIRST_PATIENCE.toNanos();
+        }
         List<String> members = each(response.getAddressesMap().values())
                 .filter(Endpoints::isAddress)
                 .toList();
@@ -210,6 +214,7 @@ final class Endpoints {
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             patienceNanos = Math.max(patienceNanos, 2 * patience);
+            lastTimeout = System.nanoTime();
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return refused(address, address + ": it does not serve clients; start it with serveClients()");

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Any thread may call any method, and only {@link #close} blocks. Virtual threads complete the futures, so dependent
  * actions may block. A future fails with a {@link RaftException}, which says whether the request had an effect; with
  * {@code IllegalArgumentException} if no server would accept the request; or with {@code IllegalStateException} if all
- * servers belong to another cluster or do not serve clients.
+ * servers belong to another cluster or do not serve clients, or if the state throws at a query.
  */
 public final class RaftClient implements AutoCloseable {
     /** A server needs up to its request timeout for a change or a transfer, and neither can be repeated. */
@@ -46,7 +46,7 @@ public final class RaftClient implements AutoCloseable {
      *
      * @param addresses {@code host:port} of some members; one that runs is enough
      * @param security as on the servers; with mutual TLS, the client needs a certificate from the same authority
-     * @param timeout no attempt of a request begins later than this after its first
+     * @param timeout a request is not repeated later than this after the call
      * @throws IllegalArgumentException if an address is invalid, or a file of {@code security} cannot be used
      */
     public RaftClient(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout) {

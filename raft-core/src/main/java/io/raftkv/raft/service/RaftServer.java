@@ -59,10 +59,10 @@ public final class RaftServer implements AutoCloseable {
     private static final long GROUP = 1;
 
     private final RaftNode<ByteBuffer> node;
-    private final State<ByteBuffer> state;
+    private final ClientSessions state;
     private final Session session;
 
-    private RaftServer(RaftNode<ByteBuffer> node, State<ByteBuffer> state) {
+    private RaftServer(RaftNode<ByteBuffer> node, ClientSessions state) {
         this.node = node;
         this.state = state;
         this.session = new Session(node);
@@ -86,26 +86,10 @@ public final class RaftServer implements AutoCloseable {
         return session.propose(command);
     }
 
-    /**
-     * Asks the state, with the contract of {@link RaftNode#query}.
-     *
-     * @throws IllegalArgumentException if the state is not {@link Queryable}
-     */
+    /** Asks the state, which must be {@link Queryable}, with the contract of {@link RaftNode#query}. */
     public CompletableFuture<ByteBuffer> query(ByteBuffer question) {
-        if (!(state instanceof Queryable<?> queryable)) {
-            throw new IllegalArgumentException(state.getClass().getName() + " does not implement Queryable");
-        }
         ByteBuffer own = question.slice();
-        return node.query(() -> copyOf((ByteBuffer) queryable.query(own)));
-    }
-
-    /** The answer may be a part of the state, which the next command changes. */
-    private static ByteBuffer copyOf(@Nullable ByteBuffer answer) {
-        return answer == null
-                ? ByteBuffer.allocate(0)
-                : ByteBuffer.allocate(answer.remaining())
-                        .put(answer.duplicate())
-                        .flip();
+        return node.query(() -> state.query(own));
     }
 
     /** The node, for its status, its listeners, its failure and changes of members. */
@@ -244,7 +228,8 @@ public final class RaftServer implements AutoCloseable {
          */
         public RaftServer start(State<ByteBuffer> state) {
             var service = new ClientService(identity.clusterId());
-            var server = new RaftServer(open(disk -> withSessions(disk, state), service), state);
+            ClientSessions sessions = withSessions(state);
+            var server = new RaftServer(open(disk -> new InMemoryStateMachine<>(disk, sessions), service), sessions);
             service.serve(server.node, server);
             joinIfNew(server.node);
             return server;
@@ -283,9 +268,11 @@ public final class RaftServer implements AutoCloseable {
                         Identity owner = ownerOf(survivor, first);
                         first = first == null ? owner : first;
                         var old = NioDisk.open(survivor);
-                        opened.add(Survivor.open(old, owner, withSessions(old, states.get())));
+                        opened.add(
+                                Survivor.open(old, owner, new InMemoryStateMachine<>(old, withSessions(states.get()))));
                     }
-                    var server = new RecoverCluster.NewServer(disk, identity, withSessions(disk, states.get()));
+                    var server = new RecoverCluster.NewServer(
+                            disk, identity, new InMemoryStateMachine<>(disk, withSessions(states.get())));
                     RecoverCluster.run(opened, members, List.of(server));
                 } finally {
                     opened.forEach(Survivor::close);
@@ -311,9 +298,8 @@ public final class RaftServer implements AutoCloseable {
             return owner;
         }
 
-        private static StateMachine<ByteBuffer> withSessions(Disk disk, State<ByteBuffer> state) {
-            return new InMemoryStateMachine<>(
-                    disk, state instanceof ClientSessions ? state : new ClientSessions(state));
+        private static ClientSessions withSessions(State<ByteBuffer> state) {
+            return state instanceof ClientSessions sessions ? sessions : new ClientSessions(state);
         }
 
         private <R> RaftNode<R> open(Function<Disk, StateMachine<R>> stateMachine, ClientService service) {

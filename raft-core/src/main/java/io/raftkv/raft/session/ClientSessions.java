@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
+import io.raftkv.raft.node.Queryable;
 import io.raftkv.raft.session.SessionFormat.Outcome;
 import io.raftkv.raft.session.SessionFormat.Reply;
 import io.raftkv.raft.session.SessionFormat.Request;
@@ -18,6 +19,7 @@ import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A command without a session is passed on unchanged, and a state that was saved without sessions is loaded. So you can
  * add sessions to a cluster with data: restart each server with them, and only then use a {@code Session}.
  */
-public final class ClientSessions implements State<ByteBuffer> {
+public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBuffer> {
     // Servers with other limits would diverge, so these are part of the format.
     static final int MAX_SESSIONS = 10_000;
     static final long MAX_RESULT_BYTES = 64 << 20;
@@ -87,7 +89,7 @@ public final class ClientSessions implements State<ByteBuffer> {
     @Override
     public ByteBuffer apply(ByteBuffer command) {
         if (!SessionFormat.hasMagic(command)) {
-            return state.apply(command);
+            return Objects.requireNonNullElseGet(state.apply(command), () -> ByteBuffer.allocate(0));
         }
         Request request = Request.decode(command);
         Reply reply = request == null ? new Reply(Outcome.MALFORMED) : answer(request);
@@ -95,6 +97,19 @@ public final class ClientSessions implements State<ByteBuffer> {
             end(clients.firstEntry().getKey());
         }
         return reply.encode();
+    }
+
+    /**
+     * Asks the state, never while it is being saved. Returns a copy, because the next command may change the answer.
+     *
+     * @throws IllegalArgumentException if the state is not {@link Queryable}
+     */
+    @Override
+    public synchronized ByteBuffer query(ByteBuffer question) {
+        if (!(state instanceof Queryable<?> queryable)) {
+            throw new IllegalArgumentException(state.getClass().getName() + " does not implement Queryable");
+        }
+        return ByteBuffer.wrap(copyOf((ByteBuffer) queryable.query(question)));
     }
 
     private Reply answer(Request request) {
@@ -148,7 +163,7 @@ public final class ClientSessions implements State<ByteBuffer> {
     }
 
     @Override
-    public void save(DataOutput out) throws IOException {
+    public synchronized void save(DataOutput out) throws IOException {
         out.writeLong(SessionFormat.MAGIC);
         out.writeLong(lastSession);
         out.writeInt(clients.size());

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Repeats one request, with growing pauses, until it succeeds, fails for a reason that will not pass, or its time is up.
- * No attempt begins after that time.
+ * The first attempt is made in any case.
  */
 @Internal
 public final class Retries {

@@ -83,7 +83,7 @@ public final class Session implements AutoCloseable {
      * A session that proposes in any other way.
      *
      * @param cluster makes one attempt, with the contract of {@link RaftNode#propose(ByteBuffer)}
-     * @param timeout no attempt of a command begins later than this after its first
+     * @param timeout a command is not repeated later than this after the call
      */
     public Session(Function<ByteBuffer, CompletableFuture<ByteBuffer>> cluster, Duration timeout, Clock clock) {
         this.cluster = cluster;

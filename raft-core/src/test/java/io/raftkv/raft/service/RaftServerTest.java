@@ -173,6 +173,10 @@ class RaftServerTest {
         }
         assertThatThrownBy(client.changeMembers(MembershipChange.of(new Step.Remove(9)))::join)
                 .hasCauseInstanceOf(RaftException.ChangeRefused.class);
+        for (String address : List.of("no port", "h".repeat(5_000) + ":1")) {
+            assertThatThrownBy(client.changeMembers(MembershipChange.of(new Step.Move(1, address)))::join)
+                    .hasCauseInstanceOf(IllegalArgumentException.class);
+        }
         assertThatThrownBy(() -> RaftServer.builder(CLUSTER, 1, address(2), directory.resolve("other"))
                         .join(address(1))
                         .start(new Sum()))

@@ -9,7 +9,7 @@ import io.grpc.CallOptions;
 import io.grpc.InternalServer;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.protobuf.ProtoUtils;
+import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.raftkv.raft.http2.GrpcServer;
@@ -39,8 +39,8 @@ class PeerChannelsTest {
             MethodDescriptor.<RaftProto.Hello, RaftProto.Hello>newBuilder()
                     .setType(MethodDescriptor.MethodType.UNARY)
                     .setFullMethodName("test.Echo/Echo")
-                    .setRequestMarshaller(ProtoUtils.marshaller(RaftProto.Hello.getDefaultInstance()))
-                    .setResponseMarshaller(ProtoUtils.marshaller(RaftProto.Hello.getDefaultInstance()))
+                    .setRequestMarshaller(ProtoLiteUtils.marshaller(RaftProto.Hello.getDefaultInstance()))
+                    .setResponseMarshaller(ProtoLiteUtils.marshaller(RaftProto.Hello.getDefaultInstance()))
                     .build();
 
     private final TestServers servers = new TestServers(2);
