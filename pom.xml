@@ -56,7 +56,7 @@
 
     <protobuf.version>4.35.1</protobuf.version>
     <!-- Generated code refuses an older protobuf than its generator, and the BOMs of frameworks pin older ones. -->
-    <protoc.version>4.29.3</protoc.version>
+    <protoc.version>4.29.0</protoc.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <grpc.version>1.85.1</grpc.version>
     <netty.version>4.2.18.Final</netty.version>

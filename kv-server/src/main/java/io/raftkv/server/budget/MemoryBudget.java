@@ -10,6 +10,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.internal.PlatformDependent;
+import io.raftkv.common.EventLoops;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -173,7 +174,7 @@ public final class MemoryBudget implements AutoCloseable {
     }
 
     long now() {
-        return timer.ticker().nanoTime();
+        return EventLoops.nanoTimeOf(timer);
     }
 
     // The rules. The caller holds the lock.

@@ -1,6 +1,6 @@
 package io.raftkv.common;
 
-import java.util.Locale;
+import java.security.CodeSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,7 +17,7 @@ public final class DependencyVersions {
     private static final Pattern GRPC = Pattern.compile("1\\.(\\d{1,3})\\.\\d+");
 
     /** The first minor version with {@code StatusOr}, which {@link HostResolver} uses. */
-    private static final int OLDEST_GRPC = 69;
+    private static final int OLDEST_GRPC = 68;
 
     /** The minor version of {@code protoc.version} in the POM. */
     private static final int OLDEST_PROTOBUF = 29;
@@ -53,11 +53,13 @@ public final class DependencyVersions {
         ClassLoader loader = DependencyVersions.class.getClassLoader();
         for (var jar : JARS.entrySet()) {
             try {
-                Package found = Class.forName(jar.getValue(), false, loader).getPackage();
-                String title = String.valueOf(found.getImplementationTitle()).toLowerCase(Locale.ROOT);
-                if ((title.startsWith("netty") || title.startsWith("grpc"))
-                        && found.getImplementationVersion() != null) {
-                    versions.put(jar.getKey(), found.getImplementationVersion());
+                Class<?> type = Class.forName(jar.getValue(), false, loader);
+                String version = type.getPackage().getImplementationVersion();
+                CodeSource source = type.getProtectionDomain().getCodeSource();
+                if (version != null
+                        && source != null
+                        && String.valueOf(source.getLocation()).contains(jar.getKey())) {
+                    versions.put(jar.getKey(), version);
                 }
             } catch (ClassNotFoundException | LinkageError unknown) {
                 // Whoever needs this jar will miss it by name.

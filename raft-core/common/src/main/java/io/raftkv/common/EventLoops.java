@@ -13,6 +13,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -33,6 +34,14 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
     private static final long STOP_MILLIS = 500;
 
     private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
+
+    private static final boolean HAS_TICKERS = Stream.of(EventExecutor.class.getMethods())
+            .anyMatch(method -> method.getName().equals("ticker"));
+
+    /** The time by which a thread runs its timers, in nanoseconds. Only with Netty 4.2 can a test set it. */
+    public static long nanoTimeOf(EventExecutor thread) {
+        return HAS_TICKERS ? thread.ticker().nanoTime() : System.nanoTime();
+    }
 
     /**
      * Threads that serve all peers of a transport in both directions. On a machine with few cores there is only one, so
@@ -61,9 +70,11 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
     @SuppressWarnings("deprecation") // their replacement is missing in Netty 4.1, which Spring Boot 3 and Quarkus pin
     private static EventLoopGroup group(String name, int threads) {
         var factory = new DefaultThreadFactory(name, true);
-        return Epoll.isAvailable()
-                ? new io.netty.channel.epoll.EpollEventLoopGroup(threads, factory)
-                : new io.netty.channel.nio.NioEventLoopGroup(threads, factory);
+        // With ?: the class file would name their common superclass, which only Netty 4.2 has.
+        if (Epoll.isAvailable()) {
+            return new io.netty.channel.epoll.EpollEventLoopGroup(threads, factory);
+        }
+        return new io.netty.channel.nio.NioEventLoopGroup(threads, factory);
     }
 
     /** The type of the sockets that connect. */

@@ -16,7 +16,7 @@ class DependencyVersionsTest {
     @CsvSource({
         "protobuf-java, 3, protobuf-java 3; let your build choose 4.29",
         "protobuf-java, 4.28, protobuf-java 4.28; let your build choose 4.29",
-        "grpc-core, 1.63.0, grpc-core 1.63.0; let your build choose 1.69",
+        "grpc-core, 1.63.0, grpc-core 1.63.0; let your build choose 1.68",
         "netty-handler, 4.1.128.Final, netty-handler 4.1.128.Final beside netty-common 4.2.18.Final"
     })
     void versionThatCannotWorkIsNamed(String jar, String version, String sentence) {
@@ -40,6 +40,6 @@ class DependencyVersionsTest {
 
     @Test
     void oldestProtobufIsThatOfTheGenerator() throws IOException {
-        assertThat(Files.readString(Path.of("../../pom.xml"))).contains("<protoc.version>4.29.");
+        assertThat(Files.readString(Path.of("../../pom.xml"))).contains("<protoc.version>4.29.0<");
     }
 }

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.collection.IntObjectHashMap;
+import io.raftkv.common.EventLoops;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -128,7 +129,7 @@ abstract class GrpcConnection extends ByteToMessageDecoder {
 
     /** The time of the event loop, in nanoseconds. */
     final long now() {
-        return context().executor().ticker().nanoTime();
+        return EventLoops.nanoTimeOf(context().executor());
     }
 
     final Frames frames() {
