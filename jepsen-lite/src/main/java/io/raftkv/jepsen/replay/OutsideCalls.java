@@ -51,19 +51,19 @@ record OutsideCalls(SortedSet<String> clocks, SortedSet<String> randomNumbers) {
         return KNOWN.get(type);
     }
 
+    /** A class around the state is usually a test, which also draws the commands. So it counts only if nothing else does. */
     private static OutsideCalls find(Class<?> type) {
         var found = new OutsideCalls(new TreeSet<>(), new TreeSet<>());
         String first = type.getName().replace('.', '/');
+        String around = type.getNestHost().getName().replace('.', '/');
         var owners = new ArrayList<>(List.of(first));
+        boolean callsAround = false;
         for (int i = 0; i < Math.min(owners.size(), MAX_CLASSES); i++) {
-            String owner = owners.get(i);
-            for (String call : callsIn(type, owner)) {
+            for (String call : callsIn(type, owners.get(i))) {
+                found.note(call, owners.get(i));
                 String callee = call.substring(0, call.indexOf('.'));
-                String place = simple(call) + " in " + simple(owner);
-                if (CLOCK.matcher(call).matches()) {
-                    found.clocks().add(place);
-                } else if (RANDOM.matcher(call).matches()) {
-                    found.randomNumbers().add(place);
+                if (callee.equals(around)) {
+                    callsAround = true;
                 } else if (projectOf(callee).equals(projectOf(first))
                         && !isOfLibrary(callee, first)
                         && !owners.contains(callee)) {
@@ -71,7 +71,20 @@ record OutsideCalls(SortedSet<String> clocks, SortedSet<String> randomNumbers) {
                 }
             }
         }
+        if (callsAround && found.clocks().isEmpty() && found.randomNumbers().isEmpty()) {
+            callsIn(type, around).stream()
+                    .filter(call -> !call.startsWith("java/util/random/RandomGenerator."))
+                    .forEach(call -> found.note(call, around));
+        }
         return found;
+    }
+
+    private void note(String call, String owner) {
+        if (CLOCK.matcher(call).matches()) {
+            clocks.add(simple(call) + " in " + simple(owner));
+        } else if (RANDOM.matcher(call).matches()) {
+            randomNumbers.add(simple(call) + " in " + simple(owner));
+        }
     }
 
     /** A class that also starts its server calls much of the library. */

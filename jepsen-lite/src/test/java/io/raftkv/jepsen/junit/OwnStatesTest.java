@@ -29,7 +29,7 @@ class OwnStatesTest {
         String message = Told.of(StateExamples.class, method, Map.of()).message();
 
         System.out.println(message);
-        assertThat(message).contains(finding, cause).doesNotContain("guarantees of Raft");
+        assertThat(message).contains(finding, cause).doesNotContain("guarantees of Raft", " in StateExamples");
     }
 
     @ParameterizedTest

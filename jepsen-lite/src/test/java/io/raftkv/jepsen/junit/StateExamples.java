@@ -69,7 +69,7 @@ class StateExamples {
     static class Stamped extends Visits {
         @Override
         Object visit(long page) {
-            visits.put(page, Instant.now().getEpochSecond());
+            visits.put(magnitude(page), Instant.now().getEpochSecond());
             return 0L;
         }
     }
@@ -254,6 +254,10 @@ class StateExamples {
             visits.put(0L, server);
             return super.visit(page);
         }
+    }
+
+    private static long magnitude(long page) {
+        return Math.abs(page);
     }
 
     private static Command<Object> visit(RandomGenerator random) {

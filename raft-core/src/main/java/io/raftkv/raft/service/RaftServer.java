@@ -145,8 +145,9 @@ public final class RaftServer implements AutoCloseable {
         public Builder bootstrap(Map<Long, String> addresses) {
             addresses.values().forEach(Addresses::parse);
             if (!address.equals(addresses.get(identity.serverId()))) {
-                throw new IllegalArgumentException("server " + identity.serverId() + " at " + address
-                        + " is not one of " + addresses + "; to add it to a running cluster, use join");
+                throw new IllegalArgumentException(
+                        "server " + identity.serverId() + " at " + address + " is not one of " + addresses
+                                + "; a list gives the ids 1, 2, 3 in its order, and a later server uses join");
             }
             members = Configuration.of(new TreeMap<>(addresses));
             contacts = List.of();
