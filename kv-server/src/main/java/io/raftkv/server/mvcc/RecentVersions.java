@@ -1,9 +1,11 @@
 package io.raftkv.server.mvcc;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * of a put and most of a read. Its content must match the store and the current batch, so it must be {@linkplain #clear
  * cleared} when a batch is discarded or the store's contents are replaced.
  *
- * <p>Its size is limited, and rarely used keys are dropped first. Only the applier writes to it, because another thread
+ * <p>Its size is limited, and the key that was added first is dropped first. A busy key then costs one search now and
+ * then, which is less than counting its uses. Only the applier writes to it, because another thread
  * could store a version that is already outdated. Any thread can read.
  */
 public final class RecentVersions {
@@ -27,39 +30,51 @@ public final class RecentVersions {
         }
     }
 
-    private final Cache<Key, NewestVersion> versions;
+    private final Map<Key, NewestVersion> versions = new ConcurrentHashMap<>();
+    private final long maxBytes;
+
+    /** The keys in the order in which they were added. Guarded by this object's lock, like the next field. */
+    private final Queue<Key> oldestFirst = new ArrayDeque<>();
+
+    private long bytes;
 
     /** Creates an empty cache of about this size. */
     public RecentVersions(long maxBytes) {
-        this.versions = Caffeine.newBuilder()
-                .maximumWeight(maxBytes)
-                .weigher((Key key, NewestVersion newest) ->
-                        OVERHEAD_BYTES + key.userKey().size())
-                .executor(Runnable::run) // no separate thread, because the store also runs in simulations
-                .build();
+        this.maxBytes = maxBytes;
     }
 
     /** The newest version of a key, which may not be committed yet; null if unknown. */
     @Nullable
     public NewestVersion get(ByteString userKey) {
-        return versions.getIfPresent(new Key(userKey));
+        return versions.get(new Key(userKey));
     }
 
     /** Stores the newest version of a key. */
-    void put(ByteString userKey, NewestVersion newest) {
-        if (versions.asMap().replace(new Key(userKey), newest) == null) {
-            // Copied, because the key is a slice of a request and would keep the entire request in memory.
-            versions.put(new Key(UnsafeByteOperations.unsafeWrap(userKey.toByteArray())), newest);
+    synchronized void put(ByteString userKey, NewestVersion newest) {
+        if (versions.replace(new Key(userKey), newest) != null) {
+            return;
+        }
+        // Copied, because the key is a slice of a request and would keep the entire request in memory.
+        var key = new Key(UnsafeByteOperations.unsafeWrap(userKey.toByteArray()));
+        versions.put(key, newest);
+        oldestFirst.add(key);
+        bytes += OVERHEAD_BYTES + userKey.size();
+        while (bytes > maxBytes) {
+            Key oldest = oldestFirst.remove();
+            versions.remove(oldest);
+            bytes -= OVERHEAD_BYTES + oldest.userKey().size();
         }
     }
 
     /** Removes all entries. */
-    public void clear() {
-        versions.invalidateAll();
+    public synchronized void clear() {
+        versions.clear();
+        oldestFirst.clear();
+        bytes = 0;
     }
 
     /** The number of keys in the cache. */
     long size() {
-        return versions.estimatedSize();
+        return versions.size();
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -32,6 +33,14 @@ final class Peers {
 
     Collection<Peer> all() {
         return peers.values();
+    }
+
+    List<PeerProgress> progress() {
+        var progress = new ArrayList<PeerProgress>(peers.size());
+        for (Peer peer : peers.values()) {
+            progress.add(peer.progress());
+        }
+        return List.copyOf(progress);
     }
 
     /** Starts to replicate to new members. The latest configuration is in force as soon as it is in the log (P 6). */

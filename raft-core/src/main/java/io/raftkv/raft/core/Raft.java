@@ -345,9 +345,7 @@ public final class Raft {
 
     /** The progress of each other server as the leader knows it; empty if this server is not the leader. */
     public List<PeerProgress> progress() {
-        return role instanceof Leader leader
-                ? leader.peers().all().stream().map(Peer::progress).toList()
-                : List.of();
+        return role instanceof Leader leader ? leader.peers().progress() : List.of();
     }
 
     /**

@@ -44,7 +44,12 @@ final class Applier<R> implements LoopBody {
         }
 
         boolean includeQuery() {
-            return reads.stream().anyMatch(PendingReads.PendingRead::isQuery);
+            for (PendingReads.PendingRead read : reads) {
+                if (read.isQuery()) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -188,7 +193,9 @@ final class Applier<R> implements LoopBody {
         }
         var commands = new ArrayList<LogEntry>();
         var waiting = new ArrayList<@Nullable CompletableFuture<R>>();
+        long bytes = 0;
         for (Batch<R> batch : gathered) {
+            bytes += batch.bytes();
             for (int i = 0; i < batch.entries().size(); i++) {
                 LogEntry entry = batch.entries().get(i);
                 if (entry.type() == EntryType.COMMAND) {
@@ -206,7 +213,7 @@ final class Applier<R> implements LoopBody {
                 answer.complete(results.get(i));
             }
         }
-        unappliedBytes.addAndGet(-gathered.stream().mapToLong(Batch::bytes).sum());
+        unappliedBytes.addAndGet(-bytes);
         if (isAwaited) {
             isAwaited = false;
             onRoom.run();
