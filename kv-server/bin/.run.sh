@@ -38,7 +38,6 @@ fi
 #   ExitOnOutOfMemoryError stops a server without memory, which could otherwise keep running in part; its peers continue
 #   native-dir             keeps RocksDB's library unpacked, which saves a quarter of a second of processor time
 #   native.workdir         lets Netty load its library for epoll even if /tmp is read-only or mounted noexec
-#   practice-reads         lets a server without clients prepare for the first ones
 #   LoopOptsCount to InlineSmallCode
 #                          spare the optimizing compiler 40 % of its work, with which it competes with the first clients. Its
 #                          code is as fast, because a server has few loops
@@ -63,7 +62,7 @@ raftkv_exec_with_flags() {
   raftkv_exec -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
     -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:ReservedCodeCacheSize=64m -XX:+ExplicitGCInvokesConcurrent \
     -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled \
-    "-Draftkv.native-dir=$native" ${native:+"-Dio.netty.native.workdir=$native"} -Draftkv.practice-reads=800 \
+    "-Draftkv.native-dir=$native" ${native:+"-Dio.netty.native.workdir=$native"} \
     -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200 \
     -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000 \
     -XX:-G1UseConcRefinement -XX:AsyncDeflationInterval=10000 \

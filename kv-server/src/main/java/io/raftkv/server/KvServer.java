@@ -146,8 +146,7 @@ public final class KvServer implements AutoCloseable {
         var further = new FurtherKeyspaces(machine, first, local, parts);
         var routes = further.routes(first.serve(further.service(), pages(first, further.health(), machine)));
         waitingPorts.close();
-        var ports = parts.add(ClientPorts.open(config, routes, budget));
-        WarmUp.begin(config, ports, parts);
+        parts.add(ClientPorts.open(config, routes, budget));
         logStart(config, identity, node);
         return new KvServer(parts, identity, first, further);
     }

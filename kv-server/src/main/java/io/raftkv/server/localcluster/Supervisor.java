@@ -104,11 +104,9 @@ final class Supervisor implements AutoCloseable {
         variables.keySet().removeIf(name -> setting(name) != null);
         variables.put("RAFTKV_TRACE_FILE", traceFile.toString());
         variables.put("RAFTKV_ENABLE_FAULT_INJECTION", "true");
-        // The reads with which a server warms up would bury the steps that the user has caused.
         variables.put(
                 "RAFTKV_JAVA_OPTS",
-                System.getenv().getOrDefault("RAFTKV_JAVA_OPTS", "") + " -Draftkv.practice-reads=0 "
-                        + network.jvmFlag(member));
+                System.getenv().getOrDefault("RAFTKV_JAVA_OPTS", "") + " " + network.jvmFlag(member));
         return variables;
     }
 

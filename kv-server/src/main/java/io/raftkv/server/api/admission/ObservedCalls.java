@@ -13,7 +13,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveRequest;
-import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.WatchRequest;
 import io.raftkv.server.audit.AuditLog;
 import io.raftkv.server.audit.AuditedCall;
@@ -46,12 +45,6 @@ public final class ObservedCalls implements ServerInterceptor {
 
     /** The outcome in the audit log for a request within a stream, which has no status of its own. */
     private static final String REQUESTED = "Requested";
-
-    /** What a new server reads from itself to warm up. These reads are not those of a client. */
-    private static final RangeRequest PRACTICE = RangeRequest.newBuilder()
-            .setKey(ByteString.copyFrom(new byte[1]))
-            .setCountOnly(true)
-            .build();
 
     private final RequestMeters meters;
     private final BusiestClients busiest;
@@ -212,9 +205,6 @@ public final class ObservedCalls implements ServerInterceptor {
             }
             long nanos = times.elapsed();
             counters.ended(outcome.getCode(), nanos);
-            if (isPractice()) {
-                return;
-            }
             busiest.count(client());
             if (type == MethodDescriptor.MethodType.UNARY && slow.mayBeSlow(nanos)) {
                 slow.check(describe(outcome), times.stages(nanos));
@@ -236,13 +226,9 @@ public final class ObservedCalls implements ServerInterceptor {
         private void audit(Status outcome) {
             boolean isEndOfStream =
                     !type.clientSendsOneMessage() && (outcome.isOk() || outcome.getCode() == Status.Code.CANCELLED);
-            if (audit != null && !isEndOfStream && audit.covers(method()) && !isPractice()) {
+            if (audit != null && !isEndOfStream && audit.covers(method())) {
                 audit.record(describe(outcome));
             }
-        }
-
-        private boolean isPractice() {
-            return request instanceof RangeRequest range && range.getCountOnly() && range.equals(PRACTICE);
         }
 
         private AuditedCall describe(Status outcome) {
