@@ -496,6 +496,9 @@ jobs:
           cache: maven
       # Ratios of medians to SOFAJRaft in the same run, against the bounds in benchmarks/ratios.properties.
       - run: benchmarks/bin/compare raft --peers raftkv,jraft --bounds --out target/ratios
+      # The counts of a lone request, against benchmarks/path.properties.
+      - run: sudo apt-get update && sudo apt-get install -y strace && sudo sysctl kernel.yama.ptrace_scope=0
+      - run: benchmarks/bin/compare path --bounds --out target/ratios/path
       - if: always()
         uses: actions/upload-artifact@v7
         with:

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.raftkv.benchmarks.compare.kv.KeyspacesCommand;
 import io.raftkv.benchmarks.compare.kv.KvCommand;
 import io.raftkv.benchmarks.compare.pace.PaceCommand;
+import io.raftkv.benchmarks.compare.pace.PathCommand;
 import io.raftkv.benchmarks.compare.raft.RaftCommand;
 import io.raftkv.benchmarks.compare.watch.WatchCommand;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-        subcommands = {PaceCommand.class, RaftCommand.class, KvCommand.class, WatchCommand.class, KeyspacesCommand.class
+        subcommands = {
+            PaceCommand.class,
+            PathCommand.class,
+            RaftCommand.class,
+            KvCommand.class,
+            WatchCommand.class,
+            KeyspacesCommand.class
         },
         description = "Compares this project with its peers in the same run on the same machine.")
 public final class CompareMain implements Runnable {
@@ -36,7 +43,8 @@ public final class CompareMain implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                requireNonNull(spec).commandLine(), "specify what to compare: pace, raft, kv, watch or keyspaces");
+                requireNonNull(spec).commandLine(),
+                "specify what to compare: pace, path, raft, kv, watch or keyspaces");
     }
 
     static CommandLine commandLine() {

@@ -30,7 +30,7 @@ class CompareMainTest {
 
     @Test
     void whatToCompareMustBeSaid() {
-        assertThat(errorsOf()).contains("specify what to compare: pace, raft, kv, watch or keyspaces");
+        assertThat(errorsOf()).contains("specify what to compare: pace, path, raft, kv, watch or keyspaces");
     }
 
     @ParameterizedTest

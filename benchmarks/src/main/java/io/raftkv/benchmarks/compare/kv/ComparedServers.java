@@ -25,15 +25,17 @@ public final class ComparedServers implements AutoCloseable {
     private static final String HOST = "http://127.0.0.1:";
     private static final int TRIES = 300;
 
-    private final ServerKind kind;
+    private final Path program;
+    private final String javaOptions;
     private final int size;
     private final List<String> moreFlags;
     private final Leftovers leftovers;
     private final List<Integer> ports;
     private final Map<Integer, Process> processes = new HashMap<>();
 
-    private ComparedServers(ServerKind kind, int size, List<String> moreFlags) throws IOException {
-        this.kind = kind;
+    private ComparedServers(Path program, String javaOptions, int size, List<String> moreFlags) throws IOException {
+        this.program = program;
+        this.javaOptions = javaOptions;
         this.size = size;
         this.moreFlags = List.copyOf(moreFlags);
         this.ports = Surroundings.freePorts(2 * size);
@@ -43,13 +45,18 @@ public final class ComparedServers implements AutoCloseable {
     /** Builds this project's server if necessary, so that building does not delay the start. */
     public static void prepare(ServerKind kind) throws IOException, InterruptedException {
         if (kind == ServerKind.RAFTKV) {
-            var help = new ProcessBuilder(kind.program().toString(), "--help")
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            if (help.waitFor() != 0) {
-                throw new IOException(kind.program() + " does not start, see above");
-            }
+            prepare(kind.program());
+        }
+    }
+
+    /** The same for the server of any checkout. */
+    public static void prepare(Path program) throws IOException, InterruptedException {
+        var help = new ProcessBuilder(program.toString(), "--help")
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        if (help.waitFor() != 0) {
+            throw new IOException(program + " does not start, see above");
         }
     }
 
@@ -66,17 +73,35 @@ public final class ComparedServers implements AutoCloseable {
      */
     public static ComparedServers start(ServerKind kind, int size, List<String> moreFlags)
             throws IOException, InterruptedException {
-        var servers = new ComparedServers(kind, size, moreFlags);
+        var servers = new ComparedServers(kind.program(), "", size, moreFlags).startAll();
         try {
-            for (int i = 0; i < size; i++) {
-                servers.start(i);
-            }
             servers.awaitPut();
         } catch (IOException | InterruptedException | RuntimeException e) {
             servers.close();
             throw e;
         }
         return servers;
+    }
+
+    /**
+     * Starts three servers, and neither waits for them nor sends them a request.
+     *
+     * @param javaOptions added to {@code RAFTKV_JAVA_OPTS}
+     */
+    public static ComparedServers startIdle(Path program, String javaOptions) throws IOException {
+        return new ComparedServers(program, javaOptions, SIZE, List.of()).startAll();
+    }
+
+    private ComparedServers startAll() throws IOException {
+        try {
+            for (int i = 0; i < size; i++) {
+                start(i);
+            }
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+        return this;
     }
 
     /**
@@ -100,7 +125,7 @@ public final class ComparedServers implements AutoCloseable {
                 .mapToObj(n -> "n" + n + "=" + HOST + ports.get(size + n))
                 .collect(Collectors.joining(","));
         List<String> command = new ArrayList<>(List.of(
-                kind.program().toString(),
+                program.toString(),
                 "--name=n" + i,
                 "--data-dir=" + dataDirectory(i),
                 "--listen-client-urls=" + clientUrl,
@@ -116,6 +141,7 @@ public final class ComparedServers implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(i).toFile()));
         // Changed sources do not matter after prepare, so that all rounds measure the same build.
         builder.environment().put("raftkv_accept_old_build", "yes");
+        builder.environment().merge("RAFTKV_JAVA_OPTS", javaOptions, (given, more) -> given + " " + more);
         processes.put(i, leftovers.start(builder));
     }
 
@@ -124,6 +150,11 @@ public final class ComparedServers implements AutoCloseable {
         var process = requireNonNull(processes.remove(i), "not running");
         process.destroyForcibly();
         process.onExit().join();
+    }
+
+    /** The id of the process of a running server. */
+    public long pid(int i) {
+        return requireNonNull(processes.get(i), "not running").pid();
     }
 
     /** The data directory of a server. */

@@ -52,7 +52,7 @@ public enum ServerKind {
     }
 
     /** The executable of this kind, which must be {@link #present}. */
-    Path program() {
+    public Path program() {
         return switch (this) {
             case RAFTKV -> Surroundings.root().resolve("kv-server/bin/kv-server");
             case ETCD -> Surroundings.onPath("etcd").orElseThrow();

@@ -61,6 +61,16 @@ final class Requests implements AutoCloseable {
         return Requests.<PutResponse>call(answer -> KVGrpc.newStub(next()).put(put.build(), answer));
     }
 
+    /** Compares a key's revision, and writes 2 kB. */
+    CompletableFuture<?> transaction() {
+        return update(random.nextInt(KEYS), 0);
+    }
+
+    /** Reads one key, linearizably. */
+    CompletableFuture<?> get() {
+        return range(RangeRequest.newBuilder().setKey(ClosedLoop.key(random.nextInt(KEYS))));
+    }
+
     /**
      * One request as a Kubernetes API server sends them. Of 100, 50 are transactions that write 2 kB if the key's
      * revision is the known one, a tenth of them with a lease. 45 are gets, 4 are lists with a limit, and 1 grants a lease.
