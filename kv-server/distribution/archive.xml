@@ -193,6 +193,7 @@
         <include>benchmarks</include>
         <include>benchmarks/README.md</include>
         <include>benchmarks/docs/**</include>
+        <include>benchmarks/path.properties</include>
         <include>benchmarks/plots/**</include>
         <include>benchmarks/results/**</include>
         <include>jepsen-lite/README.md</include>
@@ -271,12 +272,16 @@
         <include>kv-server/src/main/java/io/raftkv/server/package-info.java</include>
         <include>raft-core/README.md</include>
         <include>raft-core/docs/**</include>
+        <include>raft-core/example</include>
+        <include>raft-core/example/pom.xml</include>
+        <include>raft-core/example/src/**</include>
         <include>raft-core/exercises/README.md</include>
         <include>raft-core/exercises/failure.png</include>
         <include>raft-core/explorer/explorer.png</include>
         <include>raft-core/src</include>
         <include>raft-core/src/main</include>
         <include>raft-core/src/main/java/**</include>
+        <include>raft-core/src/main/protobuf/**</include>
         <include>raft-core/src/test</include>
         <include>raft-core/src/test/java</include>
         <include>raft-core/src/test/java/io</include>
