@@ -2,11 +2,8 @@ package io.raftkv.benchmarks.compare.pace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -17,15 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PathCommandTest {
 
     @Test
-    void thisJvmCanBeCounted() throws IOException, InterruptedException {
-        assumeTrue(Files.isDirectory(Path.of("/proc/self/task")), "needs Linux");
-        var counts = JvmCounts.of(ProcessHandle.current().pid());
+    void methodsAndAllocationsAreRead() throws IOException {
+        String method = "java.lang.Long.sum(JJ)J";
+        String line = "7 1 0 " + method + " [0x00001000, 0x00001100 - 0x00001180]";
 
-        assertThat(counts.compiled().keySet()).map(JvmCounts::packageOf).contains("java.lang");
-        assertThat(counts.compiled().values()).allMatch(bytes -> bytes > 0 && bytes < 1 << 20);
-        assertThat(counts.allocatedBytes()).isGreaterThan(1 << 20);
-        assertThat(counts.contextSwitches()).isPositive();
-        assertThat(counts.since(counts).compiled()).isEmpty();
+        assertThat(JvmCounts.compiledIn(line)).isEqualTo(Map.of(method, 128L));
+        assertThat(JvmCounts.packageOf(method)).isEqualTo("java.lang");
+        assertThat(JvmCounts.allocatedIn(" allocated=2K  allocated=5B ")).isEqualTo(2053);
     }
 
     @Test
