@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * cleared} when a batch is discarded or the store's contents are replaced.
  *
  * <p>Its size is limited, and the key that was added first is dropped first. A busy key then costs one search now and
- * then, which is less than counting its uses. Only the applier writes to it, because another thread
+ * then. Only the applier writes to it, because another thread
  * could store a version that is already outdated. Any thread can read.
  */
 public final class RecentVersions {
