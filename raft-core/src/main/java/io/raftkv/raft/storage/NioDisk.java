@@ -296,10 +296,14 @@ public final class NioDisk implements Disk {
 
         @Override
         public void write(ByteBuffer[] sources, long position) throws IOException {
+            if (sources.length == 1) { // as most are, and then one system call is enough
+                for (long at = position; sources[0].hasRemaining(); ) {
+                    at += channel.write(sources[0], at);
+                }
+                return;
+            }
             // Gathered writes use the channel's own position; reads pass theirs and do not change it. The system
-            // accepts
-            // about 1024 buffers at a time and may write only part of them, so this loop continues until everything is
-            // written.
+            // accepts about 1024 buffers at a time, and may write only a part of them.
             channel.position(position);
             int first = 0;
             while (first < sources.length) {
