@@ -1,7 +1,7 @@
 package io.raftkv.server.mvcc;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
@@ -22,19 +22,11 @@ public final class RecentVersions {
     /** Estimated memory per key in addition to its bytes: the objects and their entries in the cache. */
     private static final int OVERHEAD_BYTES = 240;
 
-    /** Comparable, so that lookups stay fast even if a client chooses keys with equal hashes. */
-    private record Key(ByteString userKey) implements Comparable<Key> {
-        @Override
-        public int compareTo(Key other) {
-            return ByteString.unsignedLexicographicalComparator().compare(userKey, other.userKey);
-        }
-    }
-
-    private final Map<Key, NewestVersion> versions = new ConcurrentHashMap<>();
+    private final Map<String, NewestVersion> versions = new ConcurrentHashMap<>();
     private final long maxBytes;
 
     /** The keys in the order in which they were added. Guarded by this object's lock, like the next field. */
-    private final Queue<Key> oldestFirst = new ArrayDeque<>();
+    private final Queue<String> oldestFirst = new ArrayDeque<>();
 
     private long bytes;
 
@@ -46,24 +38,30 @@ public final class RecentVersions {
     /** The newest version of a key, which may not be committed yet; null if unknown. */
     @Nullable
     public NewestVersion get(ByteString userKey) {
-        return versions.get(new Key(userKey));
+        return versions.get(keyOf(userKey));
     }
 
     /** Stores the newest version of a key. */
     synchronized void put(ByteString userKey, NewestVersion newest) {
-        if (versions.replace(new Key(userKey), newest) != null) {
+        String key = keyOf(userKey);
+        if (versions.put(key, newest) != null) {
             return;
         }
-        // Copied, because the key is a slice of a request and would keep the entire request in memory.
-        var key = new Key(UnsafeByteOperations.unsafeWrap(userKey.toByteArray()));
-        versions.put(key, newest);
         oldestFirst.add(key);
-        bytes += OVERHEAD_BYTES + userKey.size();
+        bytes += OVERHEAD_BYTES + key.length();
         while (bytes > maxBytes) {
-            Key oldest = oldestFirst.remove();
+            String oldest = oldestFirst.remove();
             versions.remove(oldest);
-            bytes -= OVERHEAD_BYTES + oldest.userKey().size();
+            bytes -= OVERHEAD_BYTES + oldest.length();
         }
+    }
+
+    /**
+     * A copy with one character for each byte, because a key is a slice of a request and would keep all of it in memory.
+     * Strings are comparable, so lookups stay fast even if a client chooses keys with equal hashes.
+     */
+    private static String keyOf(ByteString userKey) {
+        return new String(userKey.toByteArray(), StandardCharsets.ISO_8859_1);
     }
 
     /** Removes all entries. */

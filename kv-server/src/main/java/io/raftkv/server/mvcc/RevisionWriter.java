@@ -36,9 +36,9 @@ public final class RevisionWriter implements TxnRunner.Source {
 
     /**
      * Intervals in which nothing is left to delete. A Txn that deletes the same interval repeatedly does not have to
-     * search it again.
+     * search it again. Null before the first deletion, and after a put into one of them.
      */
-    private Intervals deleted = new Intervals();
+    private @Nullable Intervals deleted;
 
     /**
      * Writes the revision after {@code before}.
@@ -115,8 +115,8 @@ public final class RevisionWriter implements TxnRunner.Source {
     /** Executes a put that has passed {@link #check}. */
     public PutResponse.Builder put(PutRequest request) {
         ByteString key = request.getKey();
-        if (deleted.contains(key)) {
-            deleted = new Intervals();
+        if (deleted != null && deleted.contains(key)) {
+            deleted = null;
         }
         var previous = newest(key);
         boolean showsPrevious = request.getPrevKv() && answer.isWanted();
@@ -149,7 +149,8 @@ public final class RevisionWriter implements TxnRunner.Source {
         var response = DeleteRangeResponse.newBuilder();
         long count = 0;
         var interval = new Interval(request.getKey(), request.getRangeEnd());
-        for (Interval part : interval.isSingleKey() ? List.of(interval) : deleted.missingOf(interval)) {
+        var empty = deleted == null ? new Intervals() : deleted;
+        for (Interval part : interval.isSingleKey() ? List.of(interval) : empty.missingOf(interval)) {
             Interval rest = part;
             List<ByteString> batch;
             do {
@@ -159,7 +160,8 @@ public final class RevisionWriter implements TxnRunner.Source {
             } while (batch.size() == deletesPerStep);
         }
         if (!interval.isSingleKey()) {
-            deleted.add(interval);
+            empty.add(interval);
+            deleted = empty;
         }
         return response.setDeleted(count);
     }

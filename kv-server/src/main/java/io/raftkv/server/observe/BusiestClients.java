@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -28,7 +29,21 @@ public final class BusiestClients {
     private static final int MAX_NAME_LENGTH = 100;
     private static final long PERIOD_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private record Source(@Nullable InetAddress address, String keyspace, String name) {}
+    /** The generated methods of a record are chains of method handles, which are slow until the JVM has optimized them. */
+    private record Source(@Nullable InetAddress address, String keyspace, String name) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Source that
+                    && Objects.equals(address, that.address)
+                    && keyspace.equals(that.keyspace)
+                    && name.equals(that.name);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Objects.hashCode(address) + name.hashCode();
+        }
+    }
 
     private record Period(long begin, Map<Source, LongAdder> counts, LongAdder total) {
         Period(long begin) {

@@ -37,6 +37,11 @@ public record Caller(String user, long revision, Kind kind) {
         return new Caller(user, revision, Kind.CLIENT);
     }
 
+    /** Whether this is {@link #ANONYMOUS}. */
+    public boolean isAnonymous() {
+        return kind == Kind.CLIENT && user.isEmpty() && revision == 0;
+    }
+
     /** Who has made the request in a log entry. */
     public static Caller of(InternalRequest entry) {
         if (!entry.hasCaller()) {

@@ -72,7 +72,7 @@ public final class Authentication implements ServerInterceptor {
     /** The same store, for the requests of the current call. */
     public static ReplicatedStore as(ReplicatedStore anonymous) {
         var caller = caller();
-        return caller.equals(Caller.ANONYMOUS) ? anonymous : anonymous.as(caller);
+        return caller.isAnonymous() ? anonymous : anonymous.as(caller);
     }
 
     @Override
@@ -139,7 +139,7 @@ public final class Authentication implements ServerInterceptor {
     }
 
     private static <Q, A> ServerCall.Listener<Q> start(Arrived<Q, A> arrived, ServerCall<Q, A> call, Caller caller) {
-        return caller.equals(Caller.ANONYMOUS)
+        return caller.isAnonymous()
                 ? arrived.next().startCall(call, arrived.headers())
                 : Contexts.interceptCall(
                         Context.current().withValue(CALLER, caller), call, arrived.headers(), arrived.next());

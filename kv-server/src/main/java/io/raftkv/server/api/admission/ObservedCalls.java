@@ -125,11 +125,10 @@ public final class ObservedCalls implements ServerInterceptor {
     }
 
     private static int sizeOf(Object message) {
-        return switch (message) {
-            case Message parsed -> parsed.getSerializedSize();
-            case ByteString encoded -> encoded.size();
-            default -> 0; // a malformed request; see RequestReader
-        };
+        if (message instanceof Message parsed) {
+            return parsed.getSerializedSize();
+        }
+        return message instanceof ByteString encoded ? encoded.size() : 0; // 0 for a refusal; see RequestReader
     }
 
     /** The service may use it on any thread. */

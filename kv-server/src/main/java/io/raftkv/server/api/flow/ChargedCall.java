@@ -3,6 +3,7 @@ package io.raftkv.server.api.flow;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +59,6 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final RequestGate gate;
     private final ResponseMemory responses;
     private final boolean hasSingleAnswer;
-    private final Context context;
 
     /** Used only by the thread, like the next field. */
     private Listener<Q> service = new Listener<>() {};
@@ -81,7 +80,6 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         this.gate = gate;
         this.responses = new ResponseMemory(charge, responseWeight, () -> tell(this::becomeReady));
         this.hasSingleAnswer = call.getMethodDescriptor().getType().serverSendsOneMessage();
-        this.context = responses.addTo(Context.current());
     }
 
     /**
@@ -102,14 +100,12 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             call.setOnReadyThreshold(1); // to learn when everything has left
         }
         boolean fits = charged.charge.queue(CALL_BYTES + sizeOf(headers));
-        var previous = charged.context.attach();
         try {
-            charged.service = next.startCall(charged, headers);
+            charged.service =
+                    Contexts.interceptCall(charged.responses.addTo(Context.current()), charged, headers, next);
         } catch (RuntimeException | Error failed) { // gRPC closes the call, but tells no listener
             charged.end();
             throw failed;
-        } finally {
-            charged.context.detach(previous);
         }
         if (fits) {
             gate.open();
@@ -133,7 +129,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         if (!isRefused) {
             isRefused = true;
             gate.close();
-            inContext(listener -> listener.onMessage((Q) reason));
+            service.onMessage((Q) reason);
         }
     }
 
@@ -142,15 +138,6 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             thread.execute(event);
         } catch (RejectedExecutionException stopped) {
             // The connection is closed.
-        }
-    }
-
-    private void inContext(Consumer<Listener<Q>> event) {
-        var previous = context.attach();
-        try {
-            event.accept(service);
-        } finally {
-            context.detach(previous);
         }
     }
 
@@ -213,7 +200,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             }
             owesReady = false;
         }
-        inContext(Listener::onReady);
+        service.onReady();
     }
 
     @Override
@@ -246,7 +233,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         @Override
         public void onMessage(Q request) {
             if (!isRefused && gate.arrived(request)) {
-                inContext(listener -> listener.onMessage(request));
+                service.onMessage(request);
             }
         }
 
@@ -260,7 +247,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
                 if (getMethodDescriptor().getType().clientSendsOneMessage() && charge.grantedBytes() > HOARDED_BYTES) {
                     charge.stallAfter(LONGEST_WORK); // such as a campaign, which may wait forever
                 }
-                inContext(Listener::onHalfClose);
+                service.onHalfClose();
             }
         }
 
@@ -281,13 +268,13 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         @Override
         public void onCancel() {
             end();
-            inContext(Listener::onCancel);
+            service.onCancel();
         }
 
         @Override
         public void onComplete() {
             end();
-            inContext(Listener::onComplete);
+            service.onComplete();
         }
     }
 }
