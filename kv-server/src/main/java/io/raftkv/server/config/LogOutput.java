@@ -1,13 +1,17 @@
 package io.raftkv.server.config;
 
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import java.util.logging.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Configures the log level. The format and the destination are defined in {@code logback-server.xml}. */
+/** Configures the log: one line for each event, on standard error. */
 public final class LogOutput {
-
-    private static final String CONFIGURATION = "logback.configurationFile";
+    private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{0} - %msg%keyspace%n";
 
     /**
      * gRPC logs several lines with a stack trace for each misbehaving client. This field keeps the logger alive,
@@ -18,12 +22,38 @@ public final class LogOutput {
     private LogOutput() {}
 
     /**
-     * Selects the server's Logback configuration, unless the command line names another one. A main class must call
-     * this before it creates a logger. The file does not have Logback's default name, because otherwise programs that
-     * merely have this module on their class path would use it, too.
+     * Sets the server's format and destination, unless the command line names a file for Logback. A main class must call
+     * this before anything is logged. It is code because parsing a file of XML would slow down each start.
      */
     public static void useServerConfiguration() {
-        System.getProperties().putIfAbsent(CONFIGURATION, "logback-server.xml");
+        if (System.getProperty("logback.configurationFile") != null
+                || !(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
+            return;
+        }
+        context.reset();
+        var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
+        encoder.setContext(context);
+        encoder.setLayout(layout(context));
+        encoder.start();
+        var appender = new ConsoleAppender<ILoggingEvent>();
+        appender.setContext(context);
+        appender.setTarget("System.err");
+        appender.setEncoder(encoder);
+        appender.start();
+        var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        root.addAppender(appender);
+        root.setLevel(Level.WARN);
+        context.getLogger("io.raftkv").setLevel(Level.INFO);
+    }
+
+    /** The format of a line, ready for use. */
+    public static PatternLayout layout(LoggerContext context) {
+        var layout = new PatternLayout();
+        layout.setContext(context);
+        layout.getInstanceConverterMap().put("keyspace", KeyspaceInLog::new);
+        layout.setPattern(PATTERN);
+        layout.start();
+        return layout;
     }
 
     /** Applies {@code --log-level}. Warnings of libraries are logged at every level. */

@@ -8,6 +8,7 @@ import io.raftkv.raft.node.Scheduler;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.transport.Transport;
+import io.raftkv.server.config.KeyspaceInLog;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

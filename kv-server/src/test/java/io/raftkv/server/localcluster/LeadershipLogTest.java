@@ -8,20 +8,17 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.process.FreePorts;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** {@link LogTail} looks for a new leader in the log, so its text must not change alone. */
 class LeadershipLogTest {
-
-    private static final Pattern LAYOUT = Pattern.compile("<pattern>(.*)</pattern>");
 
     @TempDir
     Path directory;
@@ -31,7 +28,7 @@ class LeadershipLogTest {
         var ports = FreePorts.pick(2);
         var member = new LocalMember("n1", ports.get(0), ports.get(1));
 
-        try (var log = new Lines(find(LAYOUT, Path.of("src", "main", "resources", "logback-server.xml")));
+        try (var log = new Lines();
                 var cluster = InProcessCluster.start(List.of(member), directory)) {
             assertThat(cluster).isNotNull();
             await().untilAsserted(() -> assertThat(log.lines)
@@ -42,24 +39,15 @@ class LeadershipLogTest {
         }
     }
 
-    private static String find(Pattern pattern, Path file) throws Exception {
-        var found = pattern.matcher(Files.readString(file));
-        assertThat(found.find()).as("%s in %s", pattern, file).isTrue();
-        return found.group(1);
-    }
-
     /** What the server logs at the level info, in the layout of the server. */
     private static final class Lines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
         private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftkv");
         private final Level levelBefore = logger.getLevel();
-        private final PatternLayout layout = new PatternLayout();
+        private final PatternLayout layout = LogOutput.layout(logger.getLoggerContext());
         private final List<String> lines = new CopyOnWriteArrayList<>();
 
-        Lines(String pattern) {
-            layout.setContext(logger.getLoggerContext());
-            layout.setPattern(pattern);
-            layout.start();
+        Lines() {
             start();
             logger.setLevel(Level.INFO);
             logger.setAdditive(false);

@@ -1,4 +1,4 @@
-package io.raftkv.server.keyspace;
+package io.raftkv.server.config;
 
 import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -7,11 +7,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 public final class KeyspaceInLog extends ClassicConverter {
     private static final ThreadLocal<String> CURRENT = ThreadLocal.withInitial(() -> "");
 
-    /** Called by the configuration of the log. */
-    public KeyspaceInLog() {}
+    KeyspaceInLog() {}
 
     /** Sets the keyspace of this thread, which may be empty. Returns the former one. */
-    static String enter(String keyspace) {
+    public static String enter(String keyspace) {
         String former = CURRENT.get();
         CURRENT.set(keyspace);
         return former;
