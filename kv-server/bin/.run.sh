@@ -35,6 +35,7 @@ fi
 #   Xmx                    limits the heap: uncommitted entries (64 MiB), the log's cache (16 MiB) and the budget for clients.
 #                          The network's buffers may grow as large, so a larger heap raises that budget (MemoryBudget)
 #   leakDetection          would record a stack trace for one buffer in 128, which is useful only for developers
+#   jfr.enabled            Netty would load all of the flight recorder at each start, to find out that it is not recording
 #   ExitOnOutOfMemoryError stops a server without memory, which could otherwise keep running in part; its peers continue
 #   native-dir             keeps RocksDB's library unpacked, which saves a quarter of a second of processor time
 #   native.workdir         lets Netty load its library for epoll even if /tmp is read-only or mounted noexec
@@ -44,15 +45,13 @@ fi
 #   Tier2...NotifyFreqLog  keep the optimizing compiler away from a method until it has run 131,072 times: a few seconds under
 #                          full load, and many minutes at a hundred writes a second, where compiling costs more than it saves.
 #                          They help only if the archive below was made with them, so RAFTKV_JAVA_OPTS cannot compare them
-#   G1UseConcRefinement, AsyncDeflationInterval
-#                          stop two threads of the JVM from waking 16 times a second in an idle server. The work of the first one
-#                          moves into the pauses of the collector
+#   AsyncDeflationInterval stops a thread of the JVM from waking four times a second in an idle server
 #   AOTAdapterCaching, AOTStubCaching
 #                          would put machine code for this processor into the archive, which an image carries to others
 #   Xlog                   sends the JVM's warnings to the log, except those about its class archive
 raftkv_exec_with_flags() {
-  # Huge pages are meant for a server with many keyspaces, which uses much of its heap in turn. They cost an idle server about
-  # 10 MiB. Only where Linux offers them on request: elsewhere they are used anyway, or the JVM would warn.
+  # Huge pages save processor time under load, for some memory (benchmarks/docs/path.md). Only where Linux offers them on
+  # request: elsewhere they are used anyway, or the JVM would warn.
   if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
     set -- -XX:+UseTransparentHugePages "$@"
   fi
@@ -61,11 +60,11 @@ raftkv_exec_with_flags() {
   fi
   raftkv_exec -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
     -XX:+UseG1GC -Xms64m -Xmn32m -Xmx512m -Xss1m -XX:ReservedCodeCacheSize=64m -XX:+ExplicitGCInvokesConcurrent \
-    -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled \
+    -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
     "-Draftkv.native-dir=$native" ${native:+"-Dio.netty.native.workdir=$native"} \
     -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200 \
     -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000 \
-    -XX:-G1UseConcRefinement -XX:AsyncDeflationInterval=10000 \
+    -XX:AsyncDeflationInterval=10000 \
     -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr' "$@"
 }
 
