@@ -65,7 +65,6 @@ public final class RaftHost implements AutoCloseable {
                 handles,
                 new Heartbeats(config, environment, transport, handles),
                 new GroupCommit(journal, environment, this::fail),
-                new BatchTimes(config, environment::processorLoad),
                 this::fail);
     }
 

@@ -40,7 +40,6 @@ final class ReplicaHandle implements Host, Transport {
             Map<Long, ReplicaHandle> handles,
             Heartbeats heartbeats,
             GroupCommit groupCommit,
-            BatchTimes batchTimes,
             Consumer<Throwable> onFailure) {}
 
     private final Replica replica;
@@ -152,11 +151,6 @@ final class ReplicaHandle implements Host, Transport {
     @Override
     public void commit(Journal.Batch batch, Runnable whenDurable) {
         shared.groupCommit().commit(this, batch, whenDurable);
-    }
-
-    @Override
-    public long nextBatchTime(long now, long maxWaitNanos) {
-        return shared.batchTimes().next(replica.group(), now, maxWaitNanos);
     }
 
     @Override

@@ -92,16 +92,6 @@ final class ClientRequests<R> {
         return proposals.size();
     }
 
-    /** The number of proposals that have not been passed to the core. */
-    int readyProposals() {
-        return proposals.held();
-    }
-
-    /** The size of the proposals that are not committed yet. */
-    long proposedBytes() {
-        return proposals.bytes();
-    }
-
     RaftException overloaded() {
         return new RaftException.Overloaded(
                 "more than " + config.maxPendingRequests() + " requests are waiting on this server; try again later");
@@ -157,7 +147,7 @@ final class ClientRequests<R> {
     /**
      * Passes the waiting requests to the core if there is a leader.
      *
-     * @param maxBytes approximate limit for the bytes of proposals passed on by this call; 0 lets them wait
+     * @param maxBytes approximate limit for the bytes of proposals passed on by this call
      * @return whether more proposals may be ready
      */
     boolean submit(long now, long maxBytes) {

@@ -9,7 +9,9 @@ import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.storage.RaftStorage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -50,7 +52,11 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final Loop loop;
     private final DurableLog log;
     private final Pacing pacing;
-    private final Inbox inbox;
+
+    /** From peers; what does not fit is dropped. A flood of client requests cannot crowd out the majority's responses. */
+    private final ArrayBlockingQueue<Message> inbox = new ArrayBlockingQueue<>(16 * 1024);
+
+    private final List<Message> arrived = new ArrayList<>();
 
     /** From this node's other loops. Bounded by the work that this loop has given them. */
     private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
@@ -94,7 +100,6 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         var hosting = Hosting.of(environment, storage, raft, core, metrics, now);
         this.log = hosting.log();
         this.pacing = hosting.pacing();
-        this.inbox = new Inbox(pacing, this::stepFromPeer);
         this.maxBytesPerFsync = APPENDS_PER_FSYNC * config.raft().windows().maxAppendBytes();
         this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
         this.writer = new LogWriter(storage, log, maxBytesPerFsync, environment, raft.self(), this, onFailure);
@@ -135,7 +140,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 changed -> metrics.observePeers(changed, this::status, environment::nanoTime));
         metrics.observe(this::status);
         metrics.pendingProposals(requests::pendingProposals);
-        metrics.queue("messages", inbox::waiting);
+        metrics.queue("messages", inbox::size);
         metrics.queue("requests", requests::waiting);
         metrics.queue("writes", writer::waiting);
         metrics.queue("batches", applier::waiting);
@@ -152,7 +157,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     private void receive(Message message) {
         if (inbox.offer(message)) {
-            pacing.messageArrived(loop);
+            loop.takeTurn();
         }
     }
 
@@ -295,24 +300,25 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
             completion.run();
         }
-        inbox.deliver(now);
+        inbox.drainTo(arrived);
+        for (Message message : arrived) {
+            stepFromPeer(message, now);
+        }
+        arrived.clear();
         requests.takeArrivals(now, space);
         if (!participation.hasBegun()) {
             requests.expire(now);
             return Math.min(participation.remind(now), requests.nextDeadline());
         }
-        boolean isBusy =
-                inbox.hasHeldBack() || requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
+        boolean isBusy = requests.pending() > 0 || !unfinishedWrites.isEmpty() || !space.takesWrites();
         boolean quiesces = pacing.quiesces(now, isBusy);
         writer.watchSpace(!quiesces);
-        if (!quiesces && now >= Math.max(raft.nextDeadline(), pacing.nextDeadline(raft.nextDeadline()))) {
+        if (!quiesces && now >= raft.nextDeadline()) {
             step(new Input.Tick());
         }
         if (!quiesces && space.isTimeToHandOver(now, raft.isLeader())) {
             step(new Input.TransferRequested(0));
         }
-        // After a transfer has begun, the core refuses the proposals held back, so they can go to the next leader.
-        boolean holdsBack = inbox.holdsBack(now, requests);
         switch (leadership.observe()) {
             case SAME -> {}
             case FOUND -> requests.retryRefused();
@@ -324,7 +330,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             }
         }
         requests.expire(now);
-        while (requests.submit(now, holdsBack ? 0 : maxBytesPerFsync)) {
+        while (requests.submit(now, maxBytesPerFsync)) {
             replicate(now);
         }
         replicate(now);
@@ -335,9 +341,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         boolean isRemoved = removals.includesSelf();
         requests.setRemoved(isRemoved);
         listeners.observe(status, isRemoved);
-        pacing.endTurn(now);
 
-        return quiesces ? WHEN_WOKEN : Math.min(pacing.nextDeadline(raft.nextDeadline()), requests.nextDeadline());
+        return quiesces ? WHEN_WOKEN : Math.min(raft.nextDeadline(), requests.nextDeadline());
     }
 
     private void stepFromPeer(Message message, long now) {

@@ -25,22 +25,6 @@ interface DurableLog {
     long fsyncNanos();
 
     /**
-     * Lets a job bypass the log writer if it may; called by the consensus loop. If this returns false, the log writer must
-     * {@link #write} and {@link #fsync} the job.
-     */
-    default boolean commitDirectly(LogWriter.Job.Write job, Runnable acknowledge) {
-        return false;
-    }
-
-    /** Whether the log writer should be woken to {@link #catchUp}. */
-    default boolean isBehind() {
-        return false;
-    }
-
-    /** Copies the jobs that bypassed the log writer to the storage. Must be called after a job is taken, before it uses the storage. */
-    default void catchUp() {}
-
-    /**
      * Must be called once, before the node starts.
      *
      * @param wakeNode makes the consensus loop run

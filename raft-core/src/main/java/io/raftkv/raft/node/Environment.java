@@ -21,9 +21,11 @@ public interface Environment extends Scheduler {
     }
 
     /**
-     * The share of the processors' time that all programs have used lately, from 0 to 1; by default 0. A host asks about
-     * once per election timeout, and only while it has many busy leaders. Any thread may call it.
+     * The share of the processors' time that all programs have used lately, from 0 to 1; by default 0.
+     *
+     * @deprecated never called
      */
+    @Deprecated
     default double processorLoad() {
         return 0;
     }

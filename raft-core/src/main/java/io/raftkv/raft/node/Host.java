@@ -37,11 +37,11 @@ public interface Host {
     void commit(Journal.Batch batch, Runnable whenDurable);
 
     /**
-     * When this leader should append the proposals that it holds back for a batch, in nanoseconds of its clock. That is
-     * {@code now} unless many leaders of this host ask, and its processors are busy.
+     * Returns {@code now}.
      *
-     * @param maxWaitNanos positive
+     * @deprecated never called, because a leader appends each proposal at once
      */
+    @Deprecated
     default long nextBatchTime(long now, long maxWaitNanos) {
         return now;
     }

@@ -1,6 +1,5 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.storage.JournaledLog;
 import io.raftkv.raft.storage.RaftStorage;
@@ -17,50 +16,6 @@ record Hosting(DurableLog log, Pacing pacing) {
         var journaled = JournaledLog.open(environment.disk(), storage);
         return new Hosting(
                 new HostedLog(host, storage, journaled, environment::nanoTime, metrics),
-                new HostedPacing(new Quiescence(host, raft, core, now), new ProposalBatcher(host, raft)));
-    }
-
-    private record HostedPacing(Quiescence quiescence, ProposalBatcher batcher) implements Pacing {
-
-        /** The connections of a host often bring several messages for a group at once, which then share a turn. */
-        @Override
-        public void messageArrived(Loop loop) {
-            loop.takeTurnAfterwards();
-        }
-
-        @Override
-        public void beginTurn(long now) {
-            quiescence.wake(now);
-        }
-
-        @Override
-        public void notice(Input input, long now) {
-            quiescence.notice(input, now);
-        }
-
-        @Override
-        public boolean quiesces(long now, boolean isBusy) {
-            return quiescence.begins(now, isBusy);
-        }
-
-        @Override
-        public boolean mayHoldBack() {
-            return batcher.mayHoldBack();
-        }
-
-        @Override
-        public boolean holdsBack(long now, int proposals, long bytes) {
-            return batcher.holdsBack(now, proposals, bytes);
-        }
-
-        @Override
-        public long nextDeadline(long ofCore) {
-            return batcher.nextDeadline(ofCore);
-        }
-
-        @Override
-        public void endTurn(long now) {
-            batcher.observe(now);
-        }
+                new Quiescence(host, raft, core, now));
     }
 }

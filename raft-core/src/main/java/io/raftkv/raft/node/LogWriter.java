@@ -136,14 +136,8 @@ final class LogWriter implements LoopBody {
 
     /** Any thread may call it, but only the consensus loop with a {@link Job.Write}. */
     void submit(Job job) {
-        if (job instanceof Job.Write write && log.commitDirectly(write, () -> acknowledge(List.of(write)))) {
-            if (log.isBehind()) {
-                loop.wake();
-            }
-        } else {
-            queue.add(job);
-            loop.wake();
-        }
+        queue.add(job);
+        loop.wake();
     }
 
     /** Reads durable entries for the state machine, one request at a time; see {@link Listener#readToApply}. */
@@ -161,14 +155,12 @@ final class LogWriter implements LoopBody {
     public long run(long now) {
         storage.freeSpace().measure(now);
         var read = readToApply.getAndSet(null);
-        log.catchUp();
         if (read != null) {
             listener.readToApply(storage.read(read.fromIndex(), read.lastIndex(), read.maxBytes()));
         }
         var written = new ArrayList<Job.Write>();
         long bytes = 0;
         for (Job job = queue.poll(); job != null; job = bytes < maxBytesPerFsync ? queue.poll() : null) {
-            log.catchUp();
             switch (job) {
                 case Job.Write write -> {
                     log.write(write.writes());

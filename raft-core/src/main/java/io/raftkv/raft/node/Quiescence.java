@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * then receives the messages that the last heartbeats stood for, and continues as if it had never quiesced. These are
  * messages that the peers could have sent. They belong to round 0, so they confirm no read and extend no lease.
  */
-final class Quiescence {
+final class Quiescence implements Pacing {
 
     private final Host host;
     private final Raft raft;
@@ -47,7 +47,8 @@ final class Quiescence {
     }
 
     /** Must be called at the start of each turn, before any other step. */
-    void wake(long now) {
+    @Override
+    public void beginTurn(long now) {
         if (idlePeers.isEmpty()) {
             return;
         }
@@ -66,7 +67,8 @@ final class Quiescence {
     }
 
     /** Notes an input of the core. Everything but timers, heartbeats and acknowledgements is work. */
-    void notice(Input input, long now) {
+    @Override
+    public void notice(Input input, long now) {
         boolean isRoutine = switch (input) {
             case Input.Tick ignored -> true;
             case Input.MessageReceived(Accepted ignored) -> true;
@@ -84,7 +86,8 @@ final class Quiescence {
      *
      * @param isBusy whether a request or a write is unfinished, or the node waits for free disk space
      */
-    boolean begins(long now, boolean isBusy) {
+    @Override
+    public boolean quiesces(long now, boolean isBusy) {
         Idle idle = isBusy ? null : idle(now);
         if (!Objects.equals(idle, announced)) {
             announced = idle;

@@ -88,7 +88,12 @@ public final class SystemEnvironment implements Environment {
         return headStart;
     }
 
-    /** {@inheritDoc} In a container, it refers to the container's limit. 0 if the JVM cannot tell. */
+    /**
+     * {@inheritDoc} In a container, it refers to the container's limit. 0 if the JVM cannot tell.
+     *
+     * @deprecated never called
+     */
+    @Deprecated
     @Override
     public double processorLoad() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system

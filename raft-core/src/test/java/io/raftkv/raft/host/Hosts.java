@@ -2,7 +2,6 @@ package io.raftkv.raft.host;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.RaftConfig;
-import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Host;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.RaftNode;
@@ -16,7 +15,6 @@ import io.raftkv.raft.storage.StorageOptions;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,9 +35,6 @@ final class Hosts {
 
     /** How often the loops of replicas have run. */
     long turns;
-
-    /** What the hosts are told about their processors. */
-    double processorLoad;
 
     private final Map<Long, RaftHost> hosts = new HashMap<>();
     private final Map<Replica, RaftNode<Long>> nodes = new LinkedHashMap<>();
@@ -66,21 +61,13 @@ final class Hosts {
     private void open(long id) {
         var config = HostConfig.of(CLUSTER, id).withJournal(new StorageOptions(64 << 10, 16 << 10));
         var host = RaftHost.open(
-                config, withLoad(machines.environment(id)), machines.disk(id).within("host"));
+                config, machines.environment(id), machines.disk(id).within("host"));
         hosts.put(id, host);
         if (id <= 3) {
             var members = new TreeMap<Long, String>();
             LongStream.rangeClosed(1, 3).forEach(each -> members.put(serverOn(each), RaftHost.addressOf(each)));
             groups.forEach(group -> start(group, id, Configuration.of(members)));
         }
-    }
-
-    private Environment withLoad(Environment simulated) {
-        return (Environment) Proxy.newProxyInstance(
-                Environment.class.getClassLoader(),
-                new Class<?>[] {Environment.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("processorLoad") ? processorLoad : method.invoke(simulated, arguments));
     }
 
     void start(long group, long host, Configuration members) {

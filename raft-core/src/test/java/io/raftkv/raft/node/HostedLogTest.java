@@ -54,8 +54,9 @@ class HostedLogTest {
                 List.of(LogEntry.command(index, 1, 3, new Proposal(index, ByteBuffer.allocate(bytes)))));
     }
 
-    private boolean commitsDirectly(Write write) {
-        return log.commitDirectly(new LogWriter.Job.Write(List.of(write), List.of()), () -> {});
+    private void commit(Write... writes) {
+        log.write(List.of(writes));
+        log.fsync(1, 0, () -> {});
     }
 
     private List<LogEntry> ownLog() {
@@ -63,41 +64,21 @@ class HostedLogTest {
     }
 
     @Test
-    void smallAppendReachesTheJournalAtOnceAndTheOwnLogWhenTheNodeStops() {
-        assertThat(commitsDirectly(append(1, 10))).isTrue();
-        assertThat(journal).hasSize(1);
-        assertThat(log.isBehind()).isFalse();
-        assertThat(ownLog()).isEmpty();
-
+    void appendReachesTheJournalAndTheOwnLog() {
+        commit(append(1, 10));
         log.close();
 
-        assertThat(ownLog()).isEqualTo(journal.getFirst().entries());
+        assertThat(journal).hasSize(1);
+        assertThat(ownLog()).hasSize(1).isEqualTo(journal.getFirst().entries());
     }
 
     @Test
-    void appendDoesNotOvertakeATruncationAndBelongsToTheNextEpoch() {
-        commitsDirectly(append(1, 10));
-        var truncation = new Write.Truncate(1);
+    void appendsAfterATruncationBelongToTheNextEpoch() {
+        commit(append(1, 10));
+        commit(new Write.Truncate(1));
+        commit(append(1, 20), append(2, 20));
 
-        assertThat(commitsDirectly(truncation)).isFalse();
-        assertThat(commitsDirectly(append(1, 20))).isFalse();
-        log.catchUp();
-        log.write(List.of(truncation));
-        log.fsync(1, 0, () -> {});
-        assertThat(commitsDirectly(append(2, 20))).isFalse();
-        log.write(List.of(append(1, 20), append(2, 20)));
-        log.fsync(2, 0, () -> {});
-
-        assertThat(commitsDirectly(append(3, 20))).isTrue();
-        assertThat(journal).extracting(Journal.Batch::epoch).containsExactly(1L, 2L, 2L, 2L);
-    }
-
-    @Test
-    void appendsWaitForALogWriterThatIsFarBehind() {
-        assertThat(commitsDirectly(append(1, 200 << 10))).isTrue();
-
-        assertThat(log.isBehind()).isTrue();
-        assertThat(commitsDirectly(append(2, 200 << 10))).isFalse();
+        assertThat(journal).extracting(Journal.Batch::epoch).containsExactly(1L, 2L, 2L);
     }
 
     private final class RecordingHost implements Host {
