@@ -52,7 +52,7 @@ class KeyspacesTest {
 
     @Test
     void keyspacesSurviveEachOfTheirFaultsInTheSameWayEveryTime() {
-        var spec = new TestSpec("keyspaces", "none", 4, 3, 20, Duration.ofSeconds(16), 1);
+        var spec = new TestSpec("keyspaces", "none", 4, 3, 20, Duration.ofSeconds(16), 2);
 
         TestResult result = SimulatedWorld.run(spec, FAULTS, Build.CORRECT);
 
