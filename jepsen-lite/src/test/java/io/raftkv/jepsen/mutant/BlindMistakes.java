@@ -47,8 +47,8 @@ final class BlindMistakes {
                     1,
                     ofServer(
                             "mvcc.RevisionWriter",
-                            "interval.isSingleKey() ? List.of(interval) : empty.missingOf(interval)",
-                            "empty.contains(interval.key()) ? List.<Interval>of() : List.of(interval)")),
+                            "interval.isSingleKey() ? List.of(interval) : done.missingOf(interval)",
+                            "done.contains(interval.key()) ? List.<Interval>of() : List.of(interval)")),
             // A Txn writes a key and then has a nested Txn that compares it. The compare sees the new state instead of
             // the one before the Txn, so the wrong branch is executed.
             Mutant.of(

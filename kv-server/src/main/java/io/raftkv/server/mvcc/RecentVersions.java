@@ -61,7 +61,7 @@ public final class RecentVersions {
      * Strings are comparable, so lookups stay fast even if a client chooses keys with equal hashes.
      */
     private static String keyOf(ByteString userKey) {
-        return new String(userKey.toByteArray(), StandardCharsets.ISO_8859_1);
+        return userKey.toString(StandardCharsets.ISO_8859_1);
     }
 
     /** Removes all entries. */

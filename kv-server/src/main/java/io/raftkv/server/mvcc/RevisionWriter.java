@@ -149,8 +149,8 @@ public final class RevisionWriter implements TxnRunner.Source {
         var response = DeleteRangeResponse.newBuilder();
         long count = 0;
         var interval = new Interval(request.getKey(), request.getRangeEnd());
-        var empty = deleted == null ? new Intervals() : deleted;
-        for (Interval part : interval.isSingleKey() ? List.of(interval) : empty.missingOf(interval)) {
+        var done = deleted == null ? new Intervals() : deleted;
+        for (Interval part : interval.isSingleKey() ? List.of(interval) : done.missingOf(interval)) {
             Interval rest = part;
             List<ByteString> batch;
             do {
@@ -160,8 +160,8 @@ public final class RevisionWriter implements TxnRunner.Source {
             } while (batch.size() == deletesPerStep);
         }
         if (!interval.isSingleKey()) {
-            empty.add(interval);
-            deleted = empty;
+            done.add(interval);
+            deleted = done;
         }
         return response.setDeleted(count);
     }
