@@ -227,7 +227,9 @@ class ChangingPeersTest {
 
             one.transport().setPeers(Map.of(2L, text(4), 3L, text(3)));
 
-            await().until(() -> one.count("connections", 2) == 2 && one.count(Lane.SNAPSHOT, "connections", 2) == 2);
+            // The number of connections is open: if server 2 has called first, server 1 may have connected twice.
+            var reached = "connected to peer peer=2 lane=consensus address=" + text(4);
+            await().until(() -> !log.lines(reached).isEmpty() && one.count(Lane.SNAPSHOT, "connections", 2) >= 2);
             one.transport().send(heartbeat(1, 2, 5));
             await().untilAsserted(() -> assertThat(two.received()).containsExactly(heartbeat(1, 2, 5)));
             assertThat(log.lines("lost connection to peer")).isEmpty();
