@@ -1,14 +1,12 @@
 package io.raftkv.server.members;
 
 import io.grpc.BindableService;
-import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
+import io.grpc.StatusException;
 import io.raftkv.raft.transport.PeerChannels;
+import io.raftkv.raft.transport.PeerConnection;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
@@ -37,7 +35,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -209,7 +206,7 @@ public final class PeerClient {
 
     /** A probe for the server at this URL. It does not connect yet, and the caller must close it. */
     public PeerProbe probe(Url url) {
-        return new PeerProbe(() -> channels.open(InetSocketAddress.createUnresolved(url.host(), url.port())));
+        return new PeerProbe(connect(url));
     }
 
     /** Asks a server which member the newcomer is. */
@@ -286,18 +283,15 @@ public final class PeerClient {
 
     private <Q, A> A ask(Url url, MethodDescriptor<Q, A> method, Q question, Duration patience)
             throws NoAnswerException {
-        ManagedChannel channel = channels.open(InetSocketAddress.createUnresolved(url.host(), url.port()));
-        try {
-            return ClientCalls.blockingUnaryCall(
-                    channel,
-                    method,
-                    CallOptions.DEFAULT.withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS),
-                    question);
-        } catch (StatusRuntimeException e) {
+        try (var connection = connect(url)) {
+            return connection.ask(method, question, patience);
+        } catch (StatusException e) {
             throw new NoAnswerException(e.getStatus());
-        } finally {
-            channel.shutdownNow();
         }
+    }
+
+    private PeerConnection connect(Url url) {
+        return channels.connect(InetSocketAddress.createUnresolved(url.host(), url.port()));
     }
 
     /** The operating system's message if there is one, otherwise gRPC's description. */

@@ -2,7 +2,7 @@ package io.raftkv.raft.http2;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The implementations of HTTP/2 that can carry gRPC. They work together, so each process can choose its own. Every gRPC
- * port and every stream to a peer is created here, so the choice holds for all of them. A channel for many calls is always
+ * port and every connection to a peer is created here, so the choice holds for all of them. A channel for concurrent calls is always
  * grpc-netty's, because this package has none.
  */
 public enum Http2 {
@@ -42,7 +42,7 @@ public enum Http2 {
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     /** Bytes that a call may buffer before it is not ready. Further messages wait in the caller's queue, where they are counted. */
-    private static final int READY_BYTES = 1 << 20;
+    static final int READY_BYTES = 1 << 20;
 
     /**
      * The implementation that {@link #PROPERTY} names.
@@ -86,23 +86,16 @@ public enum Http2 {
         return builder.build();
     }
 
-    /**
-     * A call with a connection of its own, and without retries. It must be cancelled in the end, which closes the
-     * connection. The parameters are those of {@link SingleCall}.
-     */
-    public <Q, A> ClientCall<Q, A> newCall(
-            Bootstrap socket,
-            ConnectionSettings settings,
-            @Nullable SslContext tls,
-            String authority,
-            MethodDescriptor<Q, A> method) {
+    /** A channel that has not connected yet. The parameters are those of {@link LeanChannel}. */
+    public ClientChannel newChannel(
+            Bootstrap socket, ConnectionSettings settings, @Nullable SslContext tls, String authority) {
         if (this == LEAN) {
             socket.option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
             if (Epoll.isAvailable()) {
                 socket.option(EpollChannelOption.TCP_USER_TIMEOUT, (int)
                         settings.pingTimeout().toMillis());
             }
-            return new SingleCall<>(socket, settings, tls, authority, method, READY_BYTES);
+            return new LeanChannel(socket, settings, tls, authority);
         }
         var config = socket.config();
         var channel = secured(NettyChannelBuilder.forAddress(config.remoteAddress()), tls)
@@ -117,11 +110,19 @@ public enum Http2 {
                 .keepAliveTimeout(settings.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
                 .maxInboundMessageSize(settings.maxMessageBytes())
                 .build();
-        return new SimpleForwardingClientCall<>(
-                channel.newCall(method, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES))) {
+        return new ClientChannel() {
             @Override
-            public void cancel(@Nullable String message, @Nullable Throwable cause) {
-                super.cancel(message, cause);
+            public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method) {
+                return channel.newCall(method, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES));
+            }
+
+            @Override
+            public boolean isConnected() {
+                return channel.getState(false) == ConnectivityState.READY;
+            }
+
+            @Override
+            public void close() {
                 channel.shutdownNow();
             }
         };

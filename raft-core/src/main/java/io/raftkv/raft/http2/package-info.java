@@ -9,7 +9,7 @@
  *
  * <p>Reading order: {@code Stream} and {@code GrpcConnection}, which both sides share; {@link
  * io.raftkv.raft.http2.GrpcServer} with {@code ServerConnection} and {@code ServedCall}; {@code
- * SingleCall} for the other side.
+ * LeanChannel} and {@code OutgoingCall} for the other side.
  *
  * <p>It accepts messages compressed with gzip, but compresses none. It ignores priorities and never pushes.
  */

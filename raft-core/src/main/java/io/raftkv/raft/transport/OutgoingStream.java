@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
+import io.raftkv.raft.http2.ClientChannel;
 import io.raftkv.raft.transport.proto.RaftProto;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     private static final int WELCOME_TIMEOUT_MILLIS = 2_000;
 
     private final PeerLink owner;
+    private final ClientChannel channel;
     private final ClientCall<RaftProto.Envelope, RaftProto.Welcome> call;
     private boolean welcomed;
     private boolean ended;
@@ -39,13 +41,9 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
                 .channel(context.loops().socketType())
                 .remoteAddress(address);
         var tls = context.tls();
-        call = context.http2()
-                .newCall(
-                        socket,
-                        context.connectionSettings(),
-                        tls == null ? null : tls.client(),
-                        server,
-                        SendMethod.SENDER);
+        channel = context.http2()
+                .newChannel(socket, context.connectionSettings(), tls == null ? null : tls.client(), server);
+        call = channel.newCall(SendMethod.SENDER);
         var unused = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -70,6 +68,7 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
     void close() {
         ended = true;
         call.cancel("closed by the sender", null);
+        channel.close();
     }
 
     @Override

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerChannels {
 
     /** gRPC's default. */
-    private static final int MAX_MESSAGE_BYTES = 4 << 20;
+    static final int MAX_MESSAGE_BYTES = 4 << 20;
 
     private final @Nullable TlsContexts tls;
 
@@ -50,6 +50,16 @@ public final class PeerChannels {
     public PeerChannels(PeerSecurity security) {
         DependencyVersions.check();
         this.tls = TlsContexts.of(security);
+    }
+
+    /**
+     * A connection for single questions, which is much cheaper to set up than a {@linkplain #open(InetSocketAddress) channel}.
+     * It connects with the first one.
+     *
+     * @param address where the server listens for peers; a host name is looked up for each connection
+     */
+    public PeerConnection connect(InetSocketAddress address) {
+        return new PeerConnection(address, tls, HostLookup.SYSTEM);
     }
 
     /**

@@ -1,0 +1,20 @@
+package io.raftkv.raft.http2;
+
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+
+/**
+ * A connection to one address of a server, for one call after the other. It connects with the first call, and tries no call
+ * again. It and its calls must be used on its event loop, which also calls their listeners.
+ */
+public interface ClientChannel {
+
+    /** A call that has not started yet. If it fails or is cancelled, the channel is of no further use. */
+    <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method);
+
+    /** Whether the connection has been made, and can carry another call. Any thread may ask. */
+    boolean isConnected();
+
+    /** Closes the connection, which ends an open call. */
+    void close();
+}
