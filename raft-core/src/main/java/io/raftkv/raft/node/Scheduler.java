@@ -11,7 +11,7 @@ public interface Scheduler {
     /** Monotonic time in nanoseconds from an arbitrary origin. Any thread may call it. */
     long nanoTime();
 
-    /** A source of random numbers; used by one thread. */
+    /** A source of random numbers, not fit for secrets; used by one thread. */
     RandomGenerator random();
 
     /**

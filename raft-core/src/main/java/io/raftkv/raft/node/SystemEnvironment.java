@@ -6,6 +6,7 @@ import io.raftkv.raft.transport.Transport;
 import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ public final class SystemEnvironment implements Environment {
 
     private final String threadPrefix;
     private final LongSupplier clock;
-    private final RandomGenerator random = new SecureRandom();
+    private final RandomGenerator random = newRandom();
     private final Disk disk;
     private final Transport transport;
     private final StepObserver observer;
@@ -57,6 +58,19 @@ public final class SystemEnvironment implements Environment {
         this.observer = observer;
         this.headStart = headStart;
         this.pools = pools;
+    }
+
+    /**
+     * A follower draws a new election timeout for each message of its leader, so drawing must be cheap. Only the seed must
+     * be unique.
+     */
+    private static RandomGenerator newRandom() {
+        var random = new SplittableRandom(new SecureRandom().nextLong());
+        return () -> {
+            synchronized (random) {
+                return random.nextLong();
+            }
+        };
     }
 
     /** The same environment for a node whose steps are observed, for example by a {@link JsonTrace}. */
