@@ -25,15 +25,29 @@ public final class Meters implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gc = new JvmGcMetrics();
     private final List<Runnable> updates = new CopyOnWriteArrayList<>();
+    private boolean hasProcessMeters;
 
     /**
-     * Registers the JVM's meters and the version. The server's parts add theirs to {@link #registry}.
+     * Registers the meters of the garbage collector and the version. The server's parts add theirs to {@link #registry}.
      *
      * @param version this program's version
      * @param commit the commit from which it was built
      */
     public Meters(String version, String commit) {
         gc.bindTo(registry);
+        Gauge.builder("raftkv.build.info", () -> 1)
+                .description("Always 1; the version and the commit are in the labels.")
+                .tag("version", version)
+                .tag("commit", commit)
+                .register(registry);
+    }
+
+    /** These meters record nothing between scrapes, so a start need not pay for them. */
+    private synchronized void registerProcessMeters() {
+        if (hasProcessMeters) {
+            return;
+        }
+        hasProcessMeters = true;
         new ClassLoaderMetrics().bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -47,11 +61,6 @@ public final class Meters implements AutoCloseable {
         Gauge.builder("process.resident.memory", Meters::residentBytes)
                 .description("Physical memory of this process")
                 .baseUnit(BaseUnits.BYTES)
-                .register(registry);
-        Gauge.builder("raftkv.build.info", () -> 1)
-                .description("Always 1; the version and the commit are in the labels.")
-                .tag("version", version)
-                .tag("commit", commit)
                 .register(registry);
     }
 
@@ -89,6 +98,7 @@ public final class Meters implements AutoCloseable {
      * several milliseconds.
      */
     public String scrape() {
+        registerProcessMeters();
         updates.forEach(Runnable::run);
         return EtcdNames.addTo(registry.scrape());
     }
