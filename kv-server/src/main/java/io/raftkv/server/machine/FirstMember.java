@@ -36,6 +36,7 @@ import io.raftkv.server.upkeep.InitialCorruptCheck;
 import io.raftkv.server.upkeep.PeerHashSurvey;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -152,7 +153,7 @@ public final class FirstMember {
                         allocator,
                         machine.peers(),
                         () -> replica.store().auth().isEnabled()));
-        var halfATimeout = config.timers().electionTimeout().dividedBy(2);
+        var halfATimeout = Duration.ofNanos(config.timers().electionTimeout().toNanos() / 2);
         parts.repeatBlocking("removal-watch", halfATimeout, halfATimeout, removalWatch::look);
         retirementWatch.start();
         var urlWatch = new PeerUrlWatch(

@@ -37,6 +37,7 @@ import io.raftkv.server.observe.HttpEndpoints;
 import io.raftkv.server.upkeep.KeyspaceMeters;
 import io.raftkv.server.watch.WatchMemory;
 import io.raftkv.server.watch.Watches;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -90,7 +91,7 @@ public final class ReplicaServices {
                 .add(new LeaderRequired(
                         resources.checks(),
                         () -> node.status().leader() != 0,
-                        settings.electionTimeout().multipliedBy(3)));
+                        Duration.ofNanos(3 * settings.electionTimeout().toNanos())));
         this.passwords = new PasswordWorker(
                 new Passwords(settings.auth().bcryptCost(), resources.random()), resources.passwords());
         this.logins =

@@ -97,7 +97,7 @@ public record RaftConfig(
                 "a voter of " + configuration);
         require(heartbeatInterval.toNanos() > 0, "heartbeatInterval", heartbeatInterval, "positive");
         require(
-                electionTimeout.compareTo(heartbeatInterval.multipliedBy(2)) >= 0,
+                electionTimeout.compareTo(heartbeatInterval.plus(heartbeatInterval)) >= 0,
                 "electionTimeout",
                 electionTimeout,
                 "at least twice the heartbeatInterval of " + heartbeatInterval);

@@ -43,7 +43,7 @@ public record HostConfig(long clusterId, long self, Duration electionTimeout, St
 
     /** The longest time between two heartbeats. */
     Duration heartbeatInterval() {
-        return electionTimeout.multipliedBy(INTERVAL_PERCENT).dividedBy(100);
+        return Duration.ofNanos(electionTimeout.toNanos() / 100 * INTERVAL_PERCENT);
     }
 
     /** Leaves a group that wakes the rest of its election timeout to reach its peers itself. */

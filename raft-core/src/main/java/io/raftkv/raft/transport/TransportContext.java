@@ -44,6 +44,8 @@ record TransportContext(
      */
     static final Duration PING_INTERVAL = Duration.ofSeconds(10);
 
+    private static final Duration MIN_PING_INTERVAL = Duration.ofSeconds(5);
+
     static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
     /** The settings of both ends of a connection between peers. */
@@ -53,12 +55,7 @@ record TransportContext(
 
     static ConnectionSettings connectionSettings(int maxMessageBytes) {
         return new ConnectionSettings(
-                maxMessageBytes,
-                WINDOW_BYTES,
-                Integer.MAX_VALUE,
-                PING_INTERVAL.dividedBy(2),
-                PING_INTERVAL,
-                PING_TIMEOUT);
+                maxMessageBytes, WINDOW_BYTES, Integer.MAX_VALUE, MIN_PING_INTERVAL, PING_INTERVAL, PING_TIMEOUT);
     }
 
     /** The introductions that were set at the start; before that, ones that accept every peer. */

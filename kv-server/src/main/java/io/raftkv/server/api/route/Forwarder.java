@@ -84,7 +84,7 @@ public final class Forwarder implements AutoCloseable {
         this.connect = connect;
         this.clock = clock;
         this.timer = timer;
-        this.patience = electionTimeout.multipliedBy(3);
+        this.patience = Duration.ofNanos(3 * electionTimeout.toNanos());
         this.local = local;
     }
 
