@@ -157,7 +157,7 @@ public final class PeerClient {
 
     /**
      * Whether a server listens at an address of this URL. When a whole cluster starts, no server listens yet, and a
-     * plain socket detects that at a hundredth of the cost of gRPC.
+     * plain socket detects that without a thread and the classes for gRPC.
      */
     private static boolean listens(Url url) {
         try {

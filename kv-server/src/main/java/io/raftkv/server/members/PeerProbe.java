@@ -29,7 +29,7 @@ public final class PeerProbe implements AutoCloseable {
     }
 
     /**
-     * Asks the member, after {@link #connect}. Blocks for two seconds at most.
+     * Asks the member. After {@link #connect}, that takes one round trip. Blocks for two seconds at most.
      *
      * @return empty if it does not answer; an answer without a member id if its version cannot tell its clocks
      */

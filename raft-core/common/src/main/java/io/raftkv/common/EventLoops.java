@@ -52,6 +52,12 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
         return new EventLoops(group, group);
     }
 
+    /** One thread, for a single connection. */
+    public static EventLoops single(String name) {
+        var group = group(name, 1);
+        return new EventLoops(group, group);
+    }
+
     /**
      * One thread that only accepts connections, and a worker for every two cores. The other half of the cores is left for
      * processing the calls. Also, the more connections a thread serves, the more calls it hands over in one batch.

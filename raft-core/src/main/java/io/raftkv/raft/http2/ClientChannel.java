@@ -9,11 +9,14 @@ import io.grpc.MethodDescriptor;
  */
 public interface ClientChannel {
 
-    /** A call that has not started yet. If it fails or is cancelled, the channel is of no further use. */
+    /** A call that has not started yet. Cancelling it may close the connection. */
     <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method);
 
     /** Whether the connection has been made, and can carry another call. Any thread may ask. */
     boolean isConnected();
+
+    /** Whether a server has ever answered on this channel. If not, none has seen a call. Any thread may ask. */
+    boolean hasReachedServer();
 
     /** Closes the connection, which ends an open call. */
     void close();

@@ -1,10 +1,6 @@
 package io.raftkv.raft.http2;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ConnectivityState;
 import io.grpc.HandlerRegistry;
-import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
@@ -38,8 +34,6 @@ public enum Http2 {
 
     /** The system property that chooses: {@code lean}, the default, or {@code grpc-netty}. */
     public static final String PROPERTY = "raftkv.http2";
-
-    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     /** Bytes that a call may buffer before it is not ready. Further messages wait in the caller's queue, where they are counted. */
     static final int READY_BYTES = 1 << 20;
@@ -86,11 +80,15 @@ public enum Http2 {
         return builder.build();
     }
 
-    /** A channel that has not connected yet. The parameters are those of {@link LeanChannel}. */
+    /** A channel that has not connected yet. The other parameters are those of {@link LeanChannel}. */
     public ClientChannel newChannel(
-            Bootstrap socket, ConnectionSettings settings, @Nullable SslContext tls, String authority) {
+            Bootstrap socket,
+            ConnectionSettings settings,
+            @Nullable SslContext tls,
+            String authority,
+            int connectTimeoutMillis) {
         if (this == LEAN) {
-            socket.option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
+            socket.option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis);
             if (Epoll.isAvailable()) {
                 socket.option(EpollChannelOption.TCP_USER_TIMEOUT, (int)
                         settings.pingTimeout().toMillis());
@@ -105,27 +103,12 @@ public enum Http2 {
                 .directExecutor()
                 .offloadExecutor(config.group())
                 .disableRetry()
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis)
                 .keepAliveTime(settings.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(settings.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
                 .maxInboundMessageSize(settings.maxMessageBytes())
                 .build();
-        return new ClientChannel() {
-            @Override
-            public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method) {
-                return channel.newCall(method, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES));
-            }
-
-            @Override
-            public boolean isConnected() {
-                return channel.getState(false) == ConnectivityState.READY;
-            }
-
-            @Override
-            public void close() {
-                channel.shutdownNow();
-            }
-        };
+        return new GrpcNettyChannel(channel);
     }
 
     /** Sets up TLS, or plain text if {@code tls} is null, without a proxy. */

@@ -31,12 +31,13 @@ final class LeanChannel implements ClientChannel {
     private @Nullable ClientConnection connection;
 
     /** The call that waits for the connection. */
-    private @Nullable OutgoingCall<?, ?> first;
+    private @Nullable OutgoingCall<?, ?> waiting;
 
     /** Why no further call can start; null until then. */
     private @Nullable Status end;
 
     private volatile boolean isConnected;
+    private volatile boolean hasReachedServer;
 
     /**
      * Prepares a channel.
@@ -63,8 +64,18 @@ final class LeanChannel implements ClientChannel {
     }
 
     @Override
+    public boolean hasReachedServer() {
+        return hasReachedServer;
+    }
+
+    @Override
     public void close() {
-        close(Status.CANCELLED.withDescription("closed by this side"));
+        var reason = Status.CANCELLED.withDescription("closed by this side");
+        if (connection != null) {
+            connection.close(reason);
+        } else {
+            abandon(reason);
+        }
     }
 
     /** The encoded headers that begin a call. */
@@ -78,8 +89,8 @@ final class LeanChannel implements ClientChannel {
             call.fail(end);
         } else if (connection != null) {
             connection.begin(call);
-        } else if (first == null) {
-            first = call;
+        } else if (waiting == null) {
+            waiting = call;
             connect();
         } else {
             throw new IllegalStateException("the previous call has not ended");
@@ -101,7 +112,7 @@ final class LeanChannel implements ClientChannel {
         channel = connecting.channel();
         connecting.addListener(attempt -> {
             if (!attempt.isSuccess()) {
-                close(Status.UNAVAILABLE.withCause(attempt.cause()));
+                abandon(Status.UNAVAILABLE.withCause(attempt.cause()));
             }
         });
     }
@@ -116,12 +127,13 @@ final class LeanChannel implements ClientChannel {
         return new SslHandler(engine);
     }
 
-    private void close(Status reason) {
+    /** Fails the call that waits and all later ones, and closes the socket. */
+    private void abandon(Status reason) {
         refuseCalls(reason);
-        var waiting = first;
-        first = null;
-        if (waiting != null) {
-            waiting.fail(reason);
+        var call = waiting;
+        waiting = null;
+        if (call != null) {
+            call.fail(reason);
         }
         if (channel != null && channel.isRegistered()) {
             var unused = channel.close();
@@ -163,16 +175,16 @@ final class LeanChannel implements ClientChannel {
         }
 
         private void greet() {
-            var waiting = first;
-            if (waiting == null) {
+            var call = waiting;
+            if (call == null) {
                 return;
             }
-            first = null;
+            waiting = null;
             connection = this;
             isConnected = true;
             frames().preface();
             introduce(new Http2Settings().pushEnabled(false));
-            begin(waiting);
+            begin(call);
         }
 
         void begin(OutgoingCall<?, ?> call) {
@@ -182,6 +194,7 @@ final class LeanChannel implements ClientChannel {
 
         @Override
         boolean skipPreface(ByteBuf in) {
+            hasReachedServer = true;
             return true;
         }
 
@@ -216,7 +229,7 @@ final class LeanChannel implements ClientChannel {
 
         @Override
         void onClosed(Status reason) {
-            LeanChannel.this.close(reason);
+            abandon(reason);
         }
 
         @Override

@@ -90,9 +90,10 @@ final class OutgoingCall<Q, A> extends ClientCall<Q, A> {
         fail(Status.CANCELLED.withDescription(message).withCause(cause));
     }
 
-    /** Ends the call without a status from the server. */
+    /** Ends the call without a status from the server, which learns that from the end of the connection. */
     void fail(Status reason) {
         close(reason, new Metadata());
+        channel.close();
     }
 
     private void send(Stream.Part part) {
@@ -118,9 +119,6 @@ final class OutgoingCall<Q, A> extends ClientCall<Q, A> {
         isClosed = true;
         if (stream != null) {
             stream.end();
-        }
-        if (!status.isOk()) {
-            channel.close();
         }
         var told = listener;
         if (told != null && !loop.isShuttingDown()) {

@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
 
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+
     /** The kernel still accepts connections for a suspended process, so the Welcome needs a timeout, too. */
     private static final int WELCOME_TIMEOUT_MILLIS = 2_000;
 
@@ -42,7 +44,12 @@ final class OutgoingStream extends ClientCall.Listener<RaftProto.Welcome> {
                 .remoteAddress(address);
         var tls = context.tls();
         channel = context.http2()
-                .newChannel(socket, context.connectionSettings(), tls == null ? null : tls.client(), server);
+                .newChannel(
+                        socket,
+                        context.connectionSettings(),
+                        tls == null ? null : tls.client(),
+                        server,
+                        CONNECT_TIMEOUT_MILLIS);
         call = channel.newCall(SendMethod.SENDER);
         var unused = loop.schedule(this::checkWelcomed, WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -14,6 +14,8 @@ import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -33,9 +35,8 @@ public final class PeerConnection implements AutoCloseable {
     private final InetSocketAddress server;
     private final @Nullable TlsContexts tls;
     private final HostLookup hosts;
-    private final EventLoops threads = EventLoops.forPeers("raft-peer-client");
-    private final EventLoop loop = threads.next();
 
+    private @Nullable EventLoops threads;
     private @Nullable ClientChannel channel;
 
     PeerConnection(InetSocketAddress server, @Nullable TlsContexts tls, HostLookup hosts) {
@@ -50,34 +51,43 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     /**
-     * Calls a unary method and waits for the answer. Without a connection, it looks up the server's name and tries its
-     * addresses until one answers or refuses.
+     * Calls a unary method and waits for the answer. Without a connection, it looks up the server's name and tries one
+     * address after the other, until it reaches a server. It does not repeat a question that a server may have seen.
      *
      * @param timeout for all of that together
      * @throws StatusException the server's refusal, or why there is no answer; {@code CANCELLED} after an interrupt
      */
     public <Q, A> A ask(MethodDescriptor<Q, A> method, Q question, Duration timeout) throws StatusException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        var deadline = new Deadline(timeout, System.nanoTime());
         if (channel != null && channel.isConnected()) {
             return call(channel, method, question, deadline);
         }
-        disconnect();
-        var addresses = await(hosts.find(server), deadline).iterator();
+        var untried = new ArrayDeque<>(deadline.await(hosts.find(server), "no address for the host"));
         while (true) {
-            channel = channelTo(addresses.next());
+            disconnect();
+            long connectNanos = deadline.remainingNanos() / untried.size();
+            var attempt = channelTo(untried.remove(), connectNanos);
+            channel = attempt;
             try {
-                return call(channel, method, question, deadline);
+                return call(attempt, method, question, deadline);
             } catch (StatusException failed) {
-                // A status that the server has sent has no cause.
-                boolean hasNetworkFailed = failed.getStatus().getCause() != null;
-                if (!hasNetworkFailed || !addresses.hasNext()) {
+                if (failed.getStatus().getCode() != Status.Code.UNAVAILABLE
+                        || attempt.hasReachedServer()
+                        || untried.isEmpty()) {
                     throw failed;
                 }
             }
         }
     }
 
-    private ClientChannel channelTo(InetSocketAddress address) {
+    private ClientChannel channelTo(InetSocketAddress address, long connectNanos) throws StatusException {
+        if (threads == null) {
+            try {
+                threads = EventLoops.single("raft-peer-client");
+            } catch (IllegalStateException noDescriptors) {
+                throw Status.UNAVAILABLE.withCause(noDescriptors).asException();
+            }
+        }
         var usual = TransportContext.connectionSettings(PeerChannels.MAX_MESSAGE_BYTES);
         var settings = new ConnectionSettings(
                 usual.maxMessageBytes(),
@@ -86,14 +96,22 @@ public final class PeerConnection implements AutoCloseable {
                 usual.minPingInterval(),
                 PING_INTERVAL,
                 usual.pingTimeout());
-        var socket = new Bootstrap().group(loop).channel(threads.socketType()).remoteAddress(address);
-        return Http2.chosen().newChannel(socket, settings, tls == null ? null : tls.client(), Addresses.print(server));
+        return Http2.chosen()
+                .newChannel(
+                        new Bootstrap()
+                                .group(loop())
+                                .channel(threads.socketType())
+                                .remoteAddress(address),
+                        settings,
+                        tls == null ? null : tls.client(),
+                        Addresses.print(server),
+                        Math.clamp(TimeUnit.NANOSECONDS.toMillis(connectNanos), 1, Integer.MAX_VALUE));
     }
 
-    private <Q, A> A call(ClientChannel open, MethodDescriptor<Q, A> method, Q question, long deadline)
+    private <Q, A> A call(ClientChannel open, MethodDescriptor<Q, A> method, Q question, Deadline deadline)
             throws StatusException {
         var answer = new Answer<A>();
-        loop.execute(() -> {
+        loop().execute(() -> {
             try {
                 var call = open.newCall(method);
                 call.start(answer, new Metadata());
@@ -101,35 +119,27 @@ public final class PeerConnection implements AutoCloseable {
                 call.sendMessage(question);
                 call.halfClose();
             } catch (RuntimeException fault) {
+                open.close();
                 answer.result.completeExceptionally(fault);
             }
         });
         try {
-            return await(answer.result, deadline);
+            return deadline.await(answer.result, "no answer");
         } catch (StatusException failed) {
-            disconnect(); // it may be dead without being closed
+            if (!answer.result.isDone()) {
+                disconnect(); // it may be dead without being closed
+            }
             throw failed;
         }
     }
 
-    private static <T> T await(CompletableFuture<T> result, long deadline) throws StatusException {
-        try {
-            return result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof StatusException known
-                    ? known
-                    : Status.UNAVAILABLE.withCause(failed.getCause()).asException();
-        } catch (TimeoutException late) {
-            throw Status.DEADLINE_EXCEEDED.withDescription("no answer in time").asException();
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw Status.CANCELLED.withDescription("interrupted").asException();
-        }
+    private EventLoop loop() {
+        return Objects.requireNonNull(threads).next();
     }
 
     private void disconnect() {
         if (channel != null) {
-            loop.execute(channel::close);
+            loop().execute(channel::close);
             channel = null;
         }
     }
@@ -138,7 +148,35 @@ public final class PeerConnection implements AutoCloseable {
     @Override
     public void close() {
         disconnect();
-        threads.close();
+        if (threads != null) {
+            threads.close();
+            threads = null;
+        }
+    }
+
+    private record Deadline(Duration timeout, long startNanos) {
+
+        long remainingNanos() {
+            return timeout.toNanos() - (System.nanoTime() - startNanos);
+        }
+
+        /** @param lack what is missing if the time runs out */
+        <T> T await(CompletableFuture<T> result, String lack) throws StatusException {
+            try {
+                return result.get(remainingNanos(), TimeUnit.NANOSECONDS);
+            } catch (ExecutionException failed) {
+                throw failed.getCause() instanceof StatusException known
+                        ? known
+                        : Status.UNAVAILABLE.withCause(failed.getCause()).asException();
+            } catch (TimeoutException late) {
+                throw Status.DEADLINE_EXCEEDED
+                        .withDescription(lack + " within " + timeout.toMillis() + " ms")
+                        .asException();
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+                throw Status.CANCELLED.withDescription("interrupted").asException();
+            }
+        }
     }
 
     private static final class Answer<A> extends ClientCall.Listener<A> {
@@ -153,7 +191,10 @@ public final class PeerConnection implements AutoCloseable {
         @Override
         public void onClose(Status status, Metadata trailers) {
             if (!status.isOk()) {
-                result.completeExceptionally(status.asException(trailers));
+                boolean isUnexplained = status.getDescription() == null && status.getCause() != null;
+                result.completeExceptionally(
+                        (isUnexplained ? status.withDescription("the connection has failed") : status)
+                                .asException(trailers));
             } else if (received == null) {
                 result.completeExceptionally(Status.INTERNAL
                         .withDescription("the server sent no answer")

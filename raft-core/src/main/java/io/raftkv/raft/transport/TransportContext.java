@@ -44,6 +44,7 @@ record TransportContext(
      */
     static final Duration PING_INTERVAL = Duration.ofSeconds(10);
 
+    /** Half of the interval, so that a peer whose ping comes early is not refused. */
     private static final Duration MIN_PING_INTERVAL = Duration.ofSeconds(5);
 
     static final Duration PING_TIMEOUT = Duration.ofSeconds(5);

@@ -13,10 +13,15 @@ import io.grpc.StatusException;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.transport.proto.RaftProto.Hello;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -26,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Questions to a service on a peer port. */
 @Timeout(600)
@@ -112,6 +119,53 @@ class PeerConnectionTest {
         }
 
         assertThat(asked).containsExactly(REFUSED, question(1));
+        assertThat(clients).as("connections").hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lean", "grpc-netty"})
+    void aQuestionGoesToTheNextAddressOnlyIfNoServerHasSeenIt(String http2) throws Exception {
+        System.setProperty(Http2.PROPERTY, http2);
+        var address = InetAddress.getByName("127.0.0.1");
+        try (var socket = new ServerSocket(0, 3, address);
+                var connection =
+                        connect(socket.getLocalPort(), host -> new InetAddress[] {address, address, address})) {
+            var accepted = new AtomicInteger();
+            Thread.ofPlatform().daemon().start(() -> closeOneAndBreakTheOthers(socket, accepted));
+
+            assertThatThrownBy(() -> connection.ask(ECHO, question(1), LONG)).isInstanceOf(StatusException.class);
+
+            assertThat(accepted).hasValue(2);
+        }
+    }
+
+    /** Like a proxy without a server behind it, and then like a server that crashes when it has a request. */
+    private static void closeOneAndBreakTheOthers(ServerSocket socket, AtomicInteger accepted) {
+        byte[] emptySettings = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+        while (!socket.isClosed()) {
+            try (var client = socket.accept()) {
+                if (accepted.incrementAndGet() > 1) {
+                    client.getOutputStream().write(emptySettings);
+                    awaitRequestAndAcknowledgement(new DataInputStream(client.getInputStream()));
+                    client.setSoLinger(true, 0);
+                }
+            } catch (IOException closed) {
+                // The test is over, or the client has left.
+            }
+        }
+    }
+
+    private static void awaitRequestAndAcknowledgement(DataInputStream frames) throws IOException {
+        frames.skipNBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".length());
+        boolean hasRequest = false;
+        boolean hasAcknowledgement = false;
+        while (!hasRequest || !hasAcknowledgement) {
+            int lengthAndType = frames.readInt();
+            int flags = frames.readByte();
+            frames.skipNBytes(Integer.BYTES + (long) (lengthAndType >>> Byte.SIZE));
+            hasRequest |= (byte) lengthAndType == Http2FrameTypes.DATA;
+            hasAcknowledgement |= (byte) lengthAndType == Http2FrameTypes.SETTINGS && flags == Http2Flags.ACK;
+        }
     }
 
     @Test
@@ -133,6 +187,7 @@ class PeerConnectionTest {
                     StatusException.class, () -> connection.ask(ECHO, IGNORED, Duration.ofMillis(1)));
 
             assertThat(late.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+            assertThat(late.getStatus().getDescription()).isEqualTo("no answer within 1 ms");
             assertThat(connection.ask(ECHO, question(2), LONG)).isEqualTo(question(2));
         }
         assertThat(clients).hasSize(2);
