@@ -36,15 +36,12 @@ fi
 #                          The network's buffers may grow as large, so a larger heap raises that budget (MemoryBudget)
 #   leakDetection          would record a stack trace for one buffer in 128, which is useful only for developers
 #   jfr.enabled            Netty would load all of the flight recorder at each start, to find out that it is not recording
-#   useNativeAccessorOnly  spares the start from generating classes for reflection, which the libraries use to set themselves up
 #   ExitOnOutOfMemoryError stops a server without memory, which could otherwise keep running in part; its peers continue
 #   native-dir             keeps RocksDB's library unpacked, which saves a quarter of a second of processor time
 #   native.workdir         lets Netty load its library for epoll even if /tmp is read-only or mounted noexec
 #   LoopOptsCount to InlineSmallCode
 #                          spare the optimizing compiler 40 % of its work, with which it competes with the first clients. Its
 #                          code is as fast, because a server has few loops
-#   Tier0...NotifyFreqLog  leave a method to the interpreter until it has run 512 times, or its loops 16,384 times. With the
-#                          archive's profiles the JVM would compile a thousand methods that only the start uses
 #   Tier2...NotifyFreqLog  keep the optimizing compiler away from a method until it has run 131,072 times: a few seconds under
 #                          full load, and many minutes at a hundred writes a second, where compiling costs more than it saves.
 #                          They help only if the archive below was made with them, so RAFTKV_JAVA_OPTS cannot compare them
@@ -66,7 +63,6 @@ raftkv_exec_with_flags() {
     -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
     "-Draftkv.native-dir=$native" ${native:+"-Dio.netty.native.workdir=$native"} \
     -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200 \
-    -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier0BackedgeNotifyFreqLog=14 -Djdk.reflect.useNativeAccessorOnly=true \
     -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000 \
     -XX:AsyncDeflationInterval=10000 \
     -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr' "$@"

@@ -37,12 +37,8 @@ public final class PathCommand implements Callable<Integer> {
     /** How long new servers are left alone, so that the work of their start is over. */
     private static final Duration IDLE = Duration.ofSeconds(10);
 
-    /**
-     * C1 alone compiles each method once, when it has run some hundred times. The JVM's own thresholds replace those of the
-     * server's script, so that all versions are counted alike. Earlier servers would read from themselves.
-     */
-    private static final String COUNTING = "-XX:TieredStopAtLevel=1 -XX:Tier0InvokeNotifyFreqLog=7"
-            + " -XX:Tier0BackedgeNotifyFreqLog=10 -Draftkv.practice-reads=0";
+    /** C1 alone compiles each method once, when it has run some hundred times. Earlier servers would read from themselves. */
+    private static final String COUNTING = "-XX:TieredStopAtLevel=1 -Draftkv.practice-reads=0";
 
     private enum Request {
         PUT(Requests::put),
