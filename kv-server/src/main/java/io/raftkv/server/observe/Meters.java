@@ -47,7 +47,6 @@ public final class Meters implements AutoCloseable {
         if (hasProcessMeters) {
             return;
         }
-        hasProcessMeters = true;
         new ClassLoaderMetrics().bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -62,6 +61,7 @@ public final class Meters implements AutoCloseable {
                 .description("Physical memory of this process")
                 .baseUnit(BaseUnits.BYTES)
                 .register(registry);
+        hasProcessMeters = true; // last, so that the next scrape adds what a failure has left out
     }
 
     private static double cpuSeconds(ProcessHandle process) {
