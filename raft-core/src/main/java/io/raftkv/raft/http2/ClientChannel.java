@@ -15,7 +15,10 @@ public interface ClientChannel {
     /** Whether the connection has been made, and can carry another call. Any thread may ask. */
     boolean isConnected();
 
-    /** Whether a server has ever answered on this channel. If not, none has seen a call. Any thread may ask. */
+    /**
+     * Whether a server has ever answered on this channel. Any thread may ask. A server sends its settings before it reads a
+     * call, so if not, it has seen the call only if the connection broke before those arrived.
+     */
     boolean hasReachedServer();
 
     /** Closes the connection, which ends an open call. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The implementations of HTTP/2 that can carry gRPC. They work together, so each process can choose its own. Every gRPC
- * port and every connection to a peer is created here, so the choice holds for all of them. A channel for concurrent calls is always
+ * port and every {@link ClientChannel} is created here, so the choice holds for all of them. A channel for concurrent calls is always
  * grpc-netty's, because this package has none.
  */
 public enum Http2 {

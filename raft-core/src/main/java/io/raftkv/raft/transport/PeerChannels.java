@@ -53,7 +53,7 @@ public final class PeerChannels {
     }
 
     /**
-     * A connection for single questions, which is much cheaper to set up than a {@linkplain #open(InetSocketAddress) channel}.
+     * A connection for single questions, which by default loads nothing of grpc-netty's client.
      * It connects with the first one.
      *
      * @param address where the server listens for peers; a host name is looked up for each connection

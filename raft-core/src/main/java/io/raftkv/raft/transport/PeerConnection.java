@@ -52,7 +52,7 @@ public final class PeerConnection implements AutoCloseable {
 
     /**
      * Calls a unary method and waits for the answer. Without a connection, it looks up the server's name and tries one
-     * address after the other, until it reaches a server. It does not repeat a question that a server may have seen.
+     * address after the other, until it reaches a server. Once one has answered at all, the question is not repeated.
      *
      * @param timeout for all of that together
      * @throws StatusException the server's refusal, or why there is no answer; {@code CANCELLED} after an interrupt
