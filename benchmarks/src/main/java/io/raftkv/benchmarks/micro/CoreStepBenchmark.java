@@ -36,7 +36,7 @@ public class CoreStepBenchmark extends Microbenchmark {
 
     /** The number of proposals in a batch. */
     @Param({"1", "64"})
-    private int batch;
+    int batch;
 
     private Raft raft = newFollower();
     private List<Proposal> proposals = List.of();
@@ -48,6 +48,7 @@ public class CoreStepBenchmark extends Microbenchmark {
         raft = newFollower();
         now = raft.nextDeadline();
         raft.step(now, new Input.Tick(), new Effects());
+        receive(new PreVoteResponse(1, 1, 0, true), new Effects());
         receive(new PreVoteResponse(2, 1, 0, true), new Effects());
         receive(new RequestVoteResponse(1, 1, 1, true), new Effects());
         receive(new RequestVoteResponse(2, 1, 1, true), new Effects());
@@ -67,10 +68,14 @@ public class CoreStepBenchmark extends Microbenchmark {
     /** One batch, from proposal to commit. */
     @Benchmark
     public long commitOneBatch() {
+        long before = raft.log().commitIndex();
         var effects = new Effects();
         raft.step(now, new Input.Proposed(proposals), effects);
         raft.replicate(now, effects);
         acknowledge();
+        if (raft.log().commitIndex() != before + batch) {
+            throw new IllegalStateException("the batch was not committed, so its time would mean nothing");
+        }
         return raft.log().commitIndex();
     }
 
