@@ -47,6 +47,12 @@ final class NewFile {
         disk.forceDirectory(directory);
     }
 
+    /** Closes and deletes the file instead of publishing it. */
+    void discard() throws IOException {
+        file.close();
+        disk.delete(path + TEMPORARY_SUFFIX);
+    }
+
     /** Deletes the remains of interrupted attempts. */
     static void deleteLeftovers(Disk disk, String directory) throws IOException {
         for (String name : disk.list(directory)) {

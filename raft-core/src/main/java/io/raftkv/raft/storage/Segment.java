@@ -23,7 +23,6 @@ final class Segment implements AutoCloseable {
     private static final int NAME_DIGITS = 20;
     private static final Pattern NAME = Pattern.compile("0[0-9]{19}\\.log");
     private static final long LARGE_BATCH_BYTES = 32 << 10;
-    private static final int COPY_CHUNK_BYTES = 1 << 20;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10).asReadOnlyBuffer();
 
     private final DiskFile file;
@@ -64,33 +63,33 @@ final class Segment implements AutoCloseable {
 
     /** Creates an empty segment, and replaces one of the same name; durable on return. */
     static Segment create(Disk disk, Identity identity, long firstIndex) throws IOException {
-        return create(disk, identity, firstIndex, empty -> {});
-    }
-
-    /**
-     * Creates a segment with the entries that {@code content} writes. The segment does not exist before all of them are
-     * durable.
-     */
-    static Segment create(Disk disk, Identity identity, long firstIndex, Content content) throws IOException {
-        var newFile = new NewFile(disk, DIRECTORY, nameOf(firstIndex));
+        var newFile = newFile(disk, firstIndex);
+        var segment = beginIn(newFile, disk, identity, firstIndex);
         try {
-            var header = CheckedBlock.of(FORMAT, HEADER_BYTES, identity.clusterId(), identity.serverId(), firstIndex);
-            var zeros = ZEROS.slice(0, Sector.BYTES - HEADER_BYTES);
-            newFile.file().write(new ByteBuffer[] {header, zeros}, 0);
-            var segment = new Segment(disk, newFile.file(), header, firstIndex);
-            content.writeTo(segment);
             newFile.publish();
-            segment.endBatch();
             return segment;
         } catch (IOException | RuntimeException | Error e) {
-            newFile.file().close();
+            segment.close();
             throw e;
         }
     }
 
-    /** Writes the first entries of a new segment. */
-    interface Content {
-        void writeTo(Segment empty) throws IOException;
+    /** The future file of the segment that begins at {@code firstIndex}. */
+    static NewFile newFile(Disk disk, long firstIndex) throws IOException {
+        return new NewFile(disk, DIRECTORY, nameOf(firstIndex));
+    }
+
+    /** An empty segment in a {@link #newFile}, which is closed if its header cannot be written. */
+    static Segment beginIn(NewFile newFile, Disk disk, Identity identity, long firstIndex) throws IOException {
+        try {
+            var header = CheckedBlock.of(FORMAT, HEADER_BYTES, identity.clusterId(), identity.serverId(), firstIndex);
+            var zeros = ZEROS.slice(0, Sector.BYTES - HEADER_BYTES);
+            newFile.file().write(new ByteBuffer[] {header, zeros}, 0);
+            return new Segment(disk, newFile.file(), header, firstIndex);
+        } catch (IOException | RuntimeException | Error e) {
+            newFile.file().close();
+            throw e;
+        }
     }
 
     /**
@@ -195,6 +194,11 @@ final class Segment implements AutoCloseable {
         write(frames, isLarge ? end : nextAllocation(options));
     }
 
+    /** The same, but allocates no space in advance. */
+    void write(List<ByteBuffer> frames) throws IOException {
+        write(frames, end);
+    }
+
     /**
      * If the frames do not fit into the allocated space, enlarges the file to the end of the sector that contains
      * {@code wantedLength}.
@@ -225,7 +229,8 @@ final class Segment implements AutoCloseable {
         endBatch();
     }
 
-    private void endBatch() {
+    /** Later frames will use other sectors. */
+    void endBatch() {
         end = Sector.atOrAfter(end);
         writtenTo = end;
     }
@@ -238,38 +243,12 @@ final class Segment implements AutoCloseable {
         allocatedTo = end;
     }
 
-    /**
-     * Copies entries of another segment into this new one, without gaps. Each frame says that all of them are durable,
-     * because they will be before the file gets its name.
-     *
-     * @param frames used to build the frames; empty before and after
-     */
-    void copy(Segment source, long copyTo, AppendBuffer frames, ReadBuffer memory) throws IOException {
-        if (copyTo < firstIndex) {
-            return;
-        }
-        var reader = source.readerAt(firstIndex, memory, COPY_CHUNK_BYTES);
-        while (true) {
-            var entry = reader.entry();
-            if (!frames.hasRoomFor(entry)) {
-                write(frames.take(), end);
-            }
-            frames.add(entry, salt, end, copyTo);
-            place(Frame.sizeOf(entry));
-            if (lastIndex == copyTo) {
-                break;
-            }
-            source.advance(reader);
-        }
-        write(frames.take(), end);
-    }
-
     /** Drops the entries from {@code next} on, which the following segment contains. Nothing is appended afterwards. */
     void endBefore(long next) {
         lastIndex = next - 1;
     }
 
-    /** Truncates the file by this many bytes. Only for a segment that is about to be deleted. */
+    /** Truncates the file by this many bytes. Only for a segment that is no longer needed. */
     void shrinkBy(long bytes) throws IOException {
         allocatedTo -= bytes;
         file.truncate(allocatedTo);

@@ -1,14 +1,18 @@
 package io.raftkv.raft.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files of the log in order, and the discarded files that must still be deleted. The system needs 10 ms or more to
  * free the blocks of a large file, and no batch should have to wait that long. So discarded segments are truncated step
- * by step before they are deleted.
+ * by step before they are deleted. Copying a whole segment takes even longer, so one that is mostly padding is repacked
+ * step by step, too.
  *
  * <p>Each segment ends where the next one begins, even if its file contains more frames. So one new file is enough to
  * replace the end of the log, and data that was fsynced before stays untouched; see {@link #replaceTail}.
@@ -22,6 +26,9 @@ final class SegmentList implements AutoCloseable {
      */
     private static final int SMALL_PART = 8;
 
+    /** How much of a padded segment is copied with one batch. */
+    private static final int REPACKED_AT_ONCE_BYTES = 256 << 10;
+
     private final Disk disk;
     private final Identity identity;
     private final StorageOptions options;
@@ -33,6 +40,12 @@ final class SegmentList implements AutoCloseable {
 
     /** Segments that are no longer needed and not deleted yet, still open. */
     private final ArrayDeque<Segment> forgotten = new ArrayDeque<>();
+
+    /** Segments that their copies have replaced, still open. Their files take space, but have no name. */
+    private final ArrayDeque<Segment> replaced = new ArrayDeque<>();
+
+    /** The incomplete copy of a finished segment that is mostly padding. */
+    private @Nullable SegmentCopy repacking;
 
     /**
      * An empty list, to which segments can be added.
@@ -63,13 +76,43 @@ final class SegmentList implements AutoCloseable {
      * completely durable before the new one exists; recovery relies on that.
      */
     void beginNext() throws IOException {
-        long lastIndex = last().lastIndex();
-        if (last().isMostlyPadding()) {
-            replaceTail(last().firstIndex(), lastIndex);
-        } else {
-            last().finish();
+        var full = last();
+        // If the former copy is still incomplete, this segment has had few batches, and so it has little padding.
+        if (full.isMostlyPadding() && repacking == null) {
+            repacking = new SegmentCopy(disk, identity, full, full.firstIndex(), full.lastIndex());
+            repack();
         }
-        add(Segment.create(disk, identity, lastIndex + 1));
+        if (last() == full) { // not replaced by its copy yet
+            full.finish();
+        }
+        add(Segment.create(disk, identity, full.lastIndex() + 1));
+    }
+
+    /** Copies a further part of the padded segment, if there is one, and replaces it when the copy is complete. */
+    void repack() throws IOException {
+        if (repacking == null) {
+            return;
+        }
+        var copy = repacking.step(REPACKED_AT_ONCE_BYTES, frames, memory);
+        if (copy == null) {
+            return;
+        }
+        var padded = repacking.source();
+        repacking = null;
+        segments.set(segments.lastIndexOf(padded), copy);
+        if (padded.allocatedTo() > REPACKED_AT_ONCE_BYTES) {
+            replaced.add(padded);
+        } else {
+            padded.close();
+        }
+    }
+
+    /** Leaves the padded segment as it is. Needed before any of its entries are deleted, or the copy would restore them. */
+    void stopRepacking() throws IOException {
+        if (repacking != null) {
+            repacking.discard();
+            repacking = null;
+        }
     }
 
     /**
@@ -82,7 +125,8 @@ final class SegmentList implements AutoCloseable {
         var old = last();
         boolean isSmall = old.end() < options.segmentBytes() / SMALL_PART;
         long firstIndex = isSmall ? old.firstIndex() : fromIndex;
-        var tail = Segment.create(disk, identity, firstIndex, empty -> empty.copy(old, lastIndex, frames, memory));
+        var copy = new SegmentCopy(disk, identity, old, firstIndex, lastIndex);
+        var tail = requireNonNull(copy.step(Long.MAX_VALUE, frames, memory));
         if (firstIndex == old.firstIndex()) {
             segments.removeLast().close();
         } else {
@@ -102,6 +146,7 @@ final class SegmentList implements AutoCloseable {
 
     /** Deletes the segments that begin at or after {@code fromIndex}, except the first one. */
     void deleteFrom(long fromIndex) throws IOException {
+        stopRepacking();
         while (segments.size() > 1 && segments.getLast().firstIndex() >= fromIndex) {
             var segment = segments.removeLast();
             segment.close();
@@ -110,19 +155,22 @@ final class SegmentList implements AutoCloseable {
     }
 
     /** Discards the segments whose entries are all at or before {@code index}, except the last one. */
-    void forgetUpTo(long index) {
+    void forgetUpTo(long index) throws IOException {
+        if (repacking != null && repacking.source().lastIndex() <= index) {
+            stopRepacking();
+        }
         while (segments.size() > 1 && segments.getFirst().lastIndex() <= index) {
             forgotten.add(segments.removeFirst());
         }
     }
 
     /**
-     * Frees this many bytes of a discarded segment, or deletes it if it has no more than that. Durable when all
+     * Frees this many bytes of a replaced or discarded segment, or deletes it if it has no more than that. Durable when all
      * discarded segments are deleted. If any of them reappear after a power failure, recovery deletes them without
      * reading them.
      */
     void free(long bytes) throws IOException {
-        var segment = forgotten.peek();
+        var segment = replaced.isEmpty() ? forgotten.peek() : replaced.peek();
         if (segment == null) {
             return;
         }
@@ -130,17 +178,20 @@ final class SegmentList implements AutoCloseable {
             segment.shrinkBy(bytes);
             return;
         }
-        forgotten.remove();
         segment.close();
+        if (replaced.remove(segment)) {
+            return; // its name is that of its copy now
+        }
+        forgotten.remove();
         Segment.delete(disk, segment.firstIndex());
         if (forgotten.isEmpty()) {
             disk.forceDirectory(Segment.DIRECTORY);
         }
     }
 
-    /** Whether {@link #free} has more work. */
+    /** Whether {@link #repack} or {@link #free} has more work. */
     boolean hasMoreToFree() {
-        return !forgotten.isEmpty();
+        return repacking != null || !replaced.isEmpty() || !forgotten.isEmpty();
     }
 
     /** The size of these segments on disk. */
@@ -156,7 +207,13 @@ final class SegmentList implements AutoCloseable {
     @Override
     public void close() throws IOException {
         segments.addAll(forgotten);
+        segments.addAll(replaced);
         forgotten.clear();
+        replaced.clear();
+        if (repacking != null) {
+            repacking.close();
+            repacking = null;
+        }
         while (!segments.isEmpty()) {
             segments.removeLast().close();
         }

@@ -100,6 +100,7 @@ final class SegmentedLog implements AutoCloseable {
             segments.last().force();
             durableIndex = lastIndex();
         }
+        segments.repack();
         segments.free(Math.max(LEAST_BYTES_FREED, 2 * writtenBytes));
         writtenBytes = 0;
     }
@@ -158,6 +159,7 @@ final class SegmentedLog implements AutoCloseable {
                 () -> "the log begins with entry " + firstIndex()
                         + ", so it cannot be replaced by one that begins after entry " + lastIncludedIndex);
         staged.take();
+        segments.stopRepacking();
         segments.close();
         LogReset.run(disk, identity, snapshot);
         segments.add(Segment.open(disk, identity, lastIncludedIndex + 1));

@@ -101,8 +101,9 @@
  *
  * <p>The last segment may end with zeros that were allocated in advance. Most appends then change neither the length
  * nor the blocks of the file, and an fsync writes the data only. A segment is fsynced as a whole before the next one is
- * created. If small batches have left more than half of it empty, its entries are first written again without gaps, to
- * a new file that replaces it.
+ * created. If small batches have left more than half of it empty, its entries are then written again without gaps, to
+ * a new file that replaces it. That is done in steps of 256 KiB, one with each batch or while there is none. A restart or
+ * a truncation in the meantime leaves the segment as it is.
  *
  * <p><b>A segment ends where the next one begins</b>, even if its file has more frames. To truncate the log, the server
  * creates a segment that begins at the first deleted entry; the frames of the deleted entries stay where they are and

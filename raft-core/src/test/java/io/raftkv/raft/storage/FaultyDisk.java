@@ -25,6 +25,8 @@ public final class FaultyDisk implements Disk {
     private long bytesUntilPowerFailure = Long.MAX_VALUE;
     private int gatheredWrites;
     private int forces;
+    private int truncations;
+    private long bytesRead;
 
     /** Fails in nothing yet. */
     public FaultyDisk(Disk disk) {
@@ -83,6 +85,14 @@ public final class FaultyDisk implements Disk {
 
     int forces() {
         return forces;
+    }
+
+    int truncations() {
+        return truncations;
+    }
+
+    long bytesRead() {
+        return bytesRead;
     }
 
     private void change() {
@@ -173,7 +183,9 @@ public final class FaultyDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            return file.read(target, position);
+            int bytes = file.read(target, position);
+            bytesRead += bytes;
+            return bytes;
         }
 
         @Override
@@ -198,6 +210,7 @@ public final class FaultyDisk implements Disk {
         @Override
         public void truncate(long size) throws IOException {
             change();
+            truncations++;
             file.truncate(size);
         }
 
