@@ -154,7 +154,7 @@ public final class RaftStorage implements AutoCloseable {
 
     /**
      * Returns when everything written so far survives a power loss. Does one gathered write and one fsync for all of
-     * it.
+     * it. While there is {@linkplain #hasMoreToFree more to free}, a step of that work follows, with fsyncs of its own.
      *
      * @throws StorageException if the disk fails; this object must not be used afterwards
      */
@@ -184,8 +184,8 @@ public final class RaftStorage implements AutoCloseable {
     }
 
     /**
-     * Whether more calls of {@link #sync} would free disk space even if nothing is written. Each call frees only a
-     * part.
+     * Whether more calls of {@link #sync} would free disk space even if nothing is written. Each call takes one step:
+     * it frees a part of a discarded segment, or copies a part of a padded one, whose space is freed after the last step.
      */
     public boolean hasMoreToFree() {
         return log.hasMoreToFree();

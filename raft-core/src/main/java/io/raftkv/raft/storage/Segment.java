@@ -248,7 +248,7 @@ final class Segment implements AutoCloseable {
         lastIndex = next - 1;
     }
 
-    /** Truncates the file by this many bytes. Only for a segment that is no longer needed. */
+    /** Truncates the file by this many bytes. Only for a segment that is about to be deleted. */
     void shrinkBy(long bytes) throws IOException {
         allocatedTo -= bytes;
         file.truncate(allocatedTo);

@@ -42,7 +42,7 @@ final class SegmentCopy implements AutoCloseable {
         try {
             copy(bytes, frames, memory);
             if (copy.lastIndex() < lastIndex) {
-                newFile.file().force(); // or the last step would have to wait for all of them
+                newFile.file().force(); // only so that the last step need not wait for all of them
                 return null;
             }
             newFile.publish();

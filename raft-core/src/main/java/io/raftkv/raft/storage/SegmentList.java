@@ -26,7 +26,7 @@ final class SegmentList implements AutoCloseable {
      */
     private static final int SMALL_PART = 8;
 
-    /** How much of a padded segment is copied with one batch. */
+    /** How much of a padded segment, including its padding, is copied with one batch. */
     private static final int REPACKED_AT_ONCE_BYTES = 256 << 10;
 
     private final Disk disk;
@@ -41,10 +41,7 @@ final class SegmentList implements AutoCloseable {
     /** Segments that are no longer needed and not deleted yet, still open. */
     private final ArrayDeque<Segment> forgotten = new ArrayDeque<>();
 
-    /** Segments that their copies have replaced, still open. Their files take space, but have no name. */
-    private final ArrayDeque<Segment> replaced = new ArrayDeque<>();
-
-    /** The incomplete copy of a finished segment that is mostly padding. */
+    /** The incomplete copy of a full segment that is mostly padding. */
     private @Nullable SegmentCopy repacking;
 
     /**
@@ -80,7 +77,7 @@ final class SegmentList implements AutoCloseable {
         // If the former copy is still incomplete, this segment has had few batches, and so it has little padding.
         if (full.isMostlyPadding() && repacking == null) {
             repacking = new SegmentCopy(disk, identity, full, full.firstIndex(), full.lastIndex());
-            repack();
+            repack(); // enough for a small segment
         }
         if (last() == full) { // not replaced by its copy yet
             full.finish();
@@ -100,14 +97,10 @@ final class SegmentList implements AutoCloseable {
         var padded = repacking.source();
         repacking = null;
         segments.set(segments.lastIndexOf(padded), copy);
-        if (padded.allocatedTo() > REPACKED_AT_ONCE_BYTES) {
-            replaced.add(padded);
-        } else {
-            padded.close();
-        }
+        padded.close(); // not truncated step by step: a program that is copying the file needs its entries
     }
 
-    /** Leaves the padded segment as it is. Needed before any of its entries are deleted, or the copy would restore them. */
+    /** Leaves the padded segment as it is, for good. Needed before that segment is shortened or discarded. */
     void stopRepacking() throws IOException {
         if (repacking != null) {
             repacking.discard();
@@ -146,7 +139,7 @@ final class SegmentList implements AutoCloseable {
 
     /** Deletes the segments that begin at or after {@code fromIndex}, except the first one. */
     void deleteFrom(long fromIndex) throws IOException {
-        stopRepacking();
+        stopRepacking(); // whichever segment is affected, because truncations are rare
         while (segments.size() > 1 && segments.getLast().firstIndex() >= fromIndex) {
             var segment = segments.removeLast();
             segment.close();
@@ -165,12 +158,12 @@ final class SegmentList implements AutoCloseable {
     }
 
     /**
-     * Frees this many bytes of a replaced or discarded segment, or deletes it if it has no more than that. Durable when all
+     * Frees this many bytes of a discarded segment, or deletes it if it has no more than that. Durable when all
      * discarded segments are deleted. If any of them reappear after a power failure, recovery deletes them without
      * reading them.
      */
     void free(long bytes) throws IOException {
-        var segment = replaced.isEmpty() ? forgotten.peek() : replaced.peek();
+        var segment = forgotten.peek();
         if (segment == null) {
             return;
         }
@@ -178,11 +171,8 @@ final class SegmentList implements AutoCloseable {
             segment.shrinkBy(bytes);
             return;
         }
-        segment.close();
-        if (replaced.remove(segment)) {
-            return; // its name is that of its copy now
-        }
         forgotten.remove();
+        segment.close();
         Segment.delete(disk, segment.firstIndex());
         if (forgotten.isEmpty()) {
             disk.forceDirectory(Segment.DIRECTORY);
@@ -191,7 +181,7 @@ final class SegmentList implements AutoCloseable {
 
     /** Whether {@link #repack} or {@link #free} has more work. */
     boolean hasMoreToFree() {
-        return repacking != null || !replaced.isEmpty() || !forgotten.isEmpty();
+        return repacking != null || !forgotten.isEmpty();
     }
 
     /** The size of these segments on disk. */
@@ -207,9 +197,7 @@ final class SegmentList implements AutoCloseable {
     @Override
     public void close() throws IOException {
         segments.addAll(forgotten);
-        segments.addAll(replaced);
         forgotten.clear();
-        replaced.clear();
         if (repacking != null) {
             repacking.close();
             repacking = null;

@@ -93,7 +93,7 @@ final class SegmentedLog implements AutoCloseable {
         }
     }
 
-    /** Returns when all entries survive a power loss. */
+    /** Returns when all entries survive a power loss. Also takes a step of repacking, and one of freeing. */
     void sync() throws IOException {
         flush();
         if (durableIndex < lastIndex()) {
@@ -105,7 +105,7 @@ final class SegmentedLog implements AutoCloseable {
         writtenBytes = 0;
     }
 
-    /** Whether more calls of {@link #sync} would free disk space even if nothing is written. */
+    /** Whether more calls of {@link #sync} would in the end free disk space even if nothing is written. */
     boolean hasMoreToFree() {
         return segments.hasMoreToFree();
     }

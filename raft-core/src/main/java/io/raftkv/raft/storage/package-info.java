@@ -36,7 +36,8 @@
  *       name has been damaged, never merely interrupted.
  *   <li><b>A sector with fsynced bytes is not written again</b>, because a drive may destroy the whole sector (up to 4
  *       KiB) that it is writing when the power fails. Each batch of the log begins at a new sector. Only {@code vote}
- *       is updated in place, and there the other copy is safe.
+ *       is updated in place, and there the other copy is safe. Nothing relies on a file that has a temporary name, so
+ *       the rule does not apply to it.
  *   <li><b>Bytes that can be read may not be on the disk.</b> After a failed fsync Linux marks the pages clean: they
  *       can be read, the next fsync succeeds without writing them, and the next power failure discards them. So after a
  *       failed fsync the server stops, and a start writes everything again that may have been affected, to a new file,
@@ -101,9 +102,9 @@
  *
  * <p>The last segment may end with zeros that were allocated in advance. Most appends then change neither the length
  * nor the blocks of the file, and an fsync writes the data only. A segment is fsynced as a whole before the next one is
- * created. If small batches have left more than half of it empty, its entries are then written again without gaps, to
- * a new file that replaces it. That is done in steps of 256 KiB, one with each batch or while there is none. A restart or
- * a truncation in the meantime leaves the segment as it is.
+ * created. If small batches have left more than half of it empty, its entries are written again without gaps, to
+ * a new file that replaces it. Each step copies 256 KiB of the old file, with a batch or while there is none, so the next
+ * segment usually begins in the meantime. A restart or a truncation before the last step leaves the old file as it is.
  *
  * <p><b>A segment ends where the next one begins</b>, even if its file has more frames. To truncate the log, the server
  * creates a segment that begins at the first deleted entry; the frames of the deleted entries stay where they are and

@@ -25,7 +25,6 @@ public final class FaultyDisk implements Disk {
     private long bytesUntilPowerFailure = Long.MAX_VALUE;
     private int gatheredWrites;
     private int forces;
-    private int truncations;
     private long bytesRead;
 
     /** Fails in nothing yet. */
@@ -85,10 +84,6 @@ public final class FaultyDisk implements Disk {
 
     int forces() {
         return forces;
-    }
-
-    int truncations() {
-        return truncations;
     }
 
     long bytesRead() {
@@ -210,7 +205,6 @@ public final class FaultyDisk implements Disk {
         @Override
         public void truncate(long size) throws IOException {
             change();
-            truncations++;
             file.truncate(size);
         }
 

@@ -30,10 +30,11 @@ class RepackingTest {
     private final SimulatedDisk disk = new SimulatedDisk("disk", new Random(1));
 
     @Test
-    void noBatchWaitsUntilAWholeSegmentIsCopiedOrFreed(@TempDir Path directory) throws IOException {
+    void noBatchWaitsUntilAWholeSegmentIsCopied(@TempDir Path directory) throws IOException {
         var files = new FaultyDisk(NioDisk.open(directory)).withoutForcing();
         long last = StorageOptions.DEFAULTS.segmentBytes() / Sector.BYTES + 100;
         try (var storage = RaftStorage.open(files, IDENTITY, StorageOptions.DEFAULTS)) {
+            var link = Files.createLink(directory.resolve("link"), StoredServer.segment(directory, 1));
             for (long index = 1; index <= last; index++) {
                 long read = files.bytesRead();
                 store(storage, entries(index, index, 1));
@@ -42,9 +43,7 @@ class RepackingTest {
                         .isLessThan(1 << 20);
             }
 
-            assertThat(files.truncations())
-                    .as("steps that free the padded file")
-                    .isGreaterThan(2);
+            assertThat(Files.size(link)).as("a hard link to the padded file").isEqualTo(16 << 20);
             assertThat(storage.hasMoreToFree()).isFalse();
             assertThat(StoredServer.segments(directory)).hasSize(2);
             assertThat(Files.size(StoredServer.segment(directory, 1))).isLessThan(1 << 20);
