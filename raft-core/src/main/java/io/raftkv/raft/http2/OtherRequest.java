@@ -36,7 +36,7 @@ final class OtherRequest extends Stream implements ServerStreams.Response {
     @Override
     void onData(ByteBuf payload) throws Http2Exception {
         bytes += payload.readableBytes();
-        if (hasPeerFinished() && announcedBytes >= 0 && bytes != announcedBytes) {
+        if (announcedBytes >= 0 && (hasPeerFinished() ? bytes != announcedBytes : bytes > announcedBytes)) {
             throw Http2Exception.streamError(id(), Http2Error.PROTOCOL_ERROR, "content-length is wrong");
         }
         request.onData(payload, hasPeerFinished());

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.raftkv.raft.http2.RawClient.Frame;
@@ -139,6 +140,20 @@ class ServerConnectionTest {
         assertThat(client.frames(RST_STREAM))
                 .extracting(frame -> frame.payload().getUnsignedInt(0))
                 .containsExactly(Http2Error.STREAM_CLOSED.code());
+    }
+
+    @Test
+    void bodyBeyondItsContentLengthIsResetBeforeItEnds() { // RFC 9113, 8.1.1
+        var headers = new DefaultHttp2Headers().method("POST").scheme("http").path("/");
+        client.send(HEADERS, Http2Flags.END_HEADERS, 1, HeaderBlocks.of(headers.setInt("content-length", 4)));
+        client.data(1, new byte[4]);
+        assertThat(client.frames(RST_STREAM)).isEmpty();
+
+        client.data(1, new byte[1]);
+
+        assertThat(client.frames(RST_STREAM))
+                .extracting(frame -> frame.payload().getUnsignedInt(0))
+                .containsExactly(Http2Error.PROTOCOL_ERROR.code());
     }
 
     @Test
