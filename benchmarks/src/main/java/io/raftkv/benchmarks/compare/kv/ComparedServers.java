@@ -180,8 +180,15 @@ public final class ComparedServers implements AutoCloseable {
                 }
             }
         }
-        throw new IOException(
-                "the servers do not answer. The log of the first one ends with\n" + Leftovers.tail(log(0)));
+        throw new IOException("not all servers answer"
+                + IntStream.range(0, size).mapToObj(this::describe).collect(Collectors.joining()));
+    }
+
+    /** The logs are deleted with the servers, so an error must show them. */
+    private String describe(int i) {
+        var process = requireNonNull(processes.get(i));
+        String state = process.isAlive() ? "is running" : "has exited with " + process.exitValue();
+        return "\nn" + i + " " + state + ", and its log ends with\n" + Leftovers.tail(log(i));
     }
 
     /** Clients with 256-byte values and 16 connections to all servers. The caller must close them. */
