@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The files of the log in order, and the discarded files that must still be deleted. The system needs 10 ms or more to
  * free the blocks of a large file, and no batch should have to wait that long. So discarded segments are truncated step
  * by step before they are deleted. Copying a whole segment takes even longer, so one that is mostly padding is repacked
- * step by step, too.
+ * step by step, too. Its old file is the exception that is freed at once; see {@link #repack}.
  *
  * <p>Each segment ends where the next one begins, even if its file contains more frames. So one new file is enough to
  * replace the end of the log, and data that was fsynced before stays untouched; see {@link #replaceTail}.

@@ -6,6 +6,7 @@ import static io.raftkv.raft.storage.StoredServer.entries;
 import static io.raftkv.raft.storage.StoredServer.snapshot;
 import static io.raftkv.raft.storage.StoredServer.store;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.Effects.Write;
 import io.raftkv.raft.sim.SimulatedDisk;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A segment that small batches have filled with padding is written again, a step with each sync. */
 class RepackingTest {
@@ -89,6 +91,24 @@ class RepackingTest {
                     .isIn(entries(1, acknowledged, 1), entries(1, acknowledged + 1, 1));
             assertThat(power.paths()).noneMatch(path -> path.endsWith(".tmp"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void fullDiskOrFailedFsyncDuringTheCopyStopsTheStorageAndLosesNothing(boolean isFull) {
+        var storage = withUnfinishedCopy(disk);
+        if (isFull) {
+            disk.leaveRoomFor(0);
+        } else {
+            disk.failNextForce();
+        }
+
+        assertThatThrownBy(storage::sync).hasMessageContaining(".tmp");
+        disk.repair();
+        assertThatThrownBy(storage::sync).hasMessageContaining("earlier failure");
+
+        disk.losePower();
+        assertThat(all(RaftStorage.open(disk, IDENTITY, FOUR_STEPS))).isEqualTo(entries(1, LAST + 1, 1));
     }
 
     static Stream<Write> deletions() {
