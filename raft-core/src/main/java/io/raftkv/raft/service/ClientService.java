@@ -1,6 +1,8 @@
 package io.raftkv.raft.service;
 
 import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.raft.core.MembershipChange;
@@ -39,6 +41,12 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
     void serve(RaftNode<?> newNode, @Nullable RaftServer newServer) {
         server = newServer;
         node = newNode;
+    }
+
+    /** This service, with a limit on the responses that its clients do not read. */
+    BindableService limited() {
+        var definition = ServerInterceptors.intercept(this, new UnsentResponses());
+        return () -> definition;
     }
 
     @Override

@@ -315,7 +315,7 @@ public final class RaftServer implements AutoCloseable {
             var network =
                     transport.apply(GrpcTransportConfig.of(identity.clusterId(), GROUP, id, List.of(listen), Map.of())
                             .withSecurity(security)
-                            .withServices(servesClients ? List.of(service) : List.of()));
+                            .withServices(servesClients ? List.of(service.limited()) : List.of()));
             var meters = registry == null ? new CompositeMeterRegistry() : registry; // an empty one records nothing
             var disk = NioDisk.open(directory);
             var environment = new SystemEnvironment("raft-" + id, disk, new GrpcTransport(network, meters));

@@ -5,14 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.Queryable;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.session.Sum;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.raft.transport.TestAuthority;
+import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
+import io.raftkv.raft.transport.proto.RaftClientsGrpc;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -36,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real servers and clients on loopback. */
 class RaftServerTest {
     private static final long CLUSTER = 7;
+    private static final int MIB = 1 << 20;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ByteBuffer QUESTION = ByteBuffer.allocate(0);
 
@@ -182,6 +196,84 @@ class RaftServerTest {
                         .start(new Sum()))
                 .hasMessageContaining("has this id");
         assertThat(client.propose(bytes(1)).join()).isEqualTo(bytes(1));
+    }
+
+    @Test
+    void clientsThatDoNotReadHoldLimitedMemoryAndDoNotLockOutOthers() {
+        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(new Zeros()));
+        var reading = client(CLUSTER, 1);
+        var unused = reading.query(bytes(1)).join();
+        var stuck = new ArrayList<ManagedChannel>();
+        try {
+            // The fifth finds the memory for all clients taken.
+            for (int held : new int[] {16, 16, 16, 16, 0}) {
+                stuck.add(NettyChannelBuilder.forTarget(address(1))
+                        .usePlaintext()
+                        .flowControlWindow(64 << 10)
+                        .build());
+                var refusals = askWithoutReading(stuck.getLast(), 24);
+                await().until(() -> refusals.size() >= 24 - held);
+                assertThat(refusals).hasSize(24 - held).containsOnly(Status.Code.RESOURCE_EXHAUSTED);
+                assertThat(reading.query(bytes(1000)).join().remaining()).isEqualTo(1000);
+            }
+        } finally {
+            stuck.forEach(ManagedChannel::shutdownNow);
+        }
+
+        assertThat(reading.query(bytes(20 * MIB)).join().remaining()).isEqualTo(20 * MIB);
+    }
+
+    @Test
+    void clientThatAsksForMoreThanItMayHoldGetsAllAnswersInTheEnd() {
+        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(new Zeros()));
+        var client = client(CLUSTER, 1);
+
+        var sizes = Stream.generate(() -> client.query(bytes(MIB)).thenApply(ByteBuffer::remaining))
+                .limit(80)
+                .toList();
+
+        assertThat(sizes.stream().map(CompletableFuture::join)).containsOnly(MIB);
+    }
+
+    /** Asks for answers of 1 MiB each. The result collects the codes of the calls that end. */
+    private static List<Status.Code> askWithoutReading(ManagedChannel channel, int calls) {
+        var ends = new CopyOnWriteArrayList<Status.Code>();
+        for (int i = 0; i < calls; i++) {
+            var call = channel.newCall(RaftClientsGrpc.getCallMethod(), CallOptions.DEFAULT);
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            ends.add(status.getCode());
+                        }
+                    },
+                    new Metadata());
+            call.sendMessage(ClientRequest.newBuilder()
+                    .setClusterId(CLUSTER)
+                    .setQuestion(ByteString.copyFrom(bytes(MIB)))
+                    .build());
+            call.halfClose();
+        }
+        return ends;
+    }
+
+    /** Has no content, and answers with as many bytes as a question says. */
+    private static final class Zeros implements InMemoryStateMachine.State<ByteBuffer>, Queryable<ByteBuffer> {
+        @Override
+        public ByteBuffer apply(ByteBuffer command) {
+            return query(command);
+        }
+
+        @Override
+        public ByteBuffer query(ByteBuffer question) {
+            return ByteBuffer.allocate((int) question.getLong());
+        }
+
+        @Override
+        public void save(DataOutput out) {}
+
+        @Override
+        public void load(DataInput in) {}
     }
 
     @Test
