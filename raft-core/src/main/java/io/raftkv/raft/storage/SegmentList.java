@@ -26,8 +26,11 @@ final class SegmentList implements AutoCloseable {
      */
     private static final int SMALL_PART = 8;
 
-    /** How much of a padded segment, including its padding, is copied with one batch. */
+    /** How much of a padded segment, including its padding, is copied with one batch at most. */
     private static final int REPACKED_AT_ONCE_BYTES = 256 << 10;
+
+    /** Small segments take several steps, too, so that the simulators' faults also hit an incomplete copy. */
+    private static final int LEAST_STEPS = 4;
 
     private final Disk disk;
     private final Identity identity;
@@ -77,7 +80,7 @@ final class SegmentList implements AutoCloseable {
         // If the former copy is still incomplete, this segment has had few batches, and so it has little padding.
         if (full.isMostlyPadding() && repacking == null) {
             repacking = new SegmentCopy(disk, identity, full, full.firstIndex(), full.lastIndex());
-            repack(); // enough for a small segment
+            repack(); // enough for a segment with a single entry
         }
         if (last() == full) { // not replaced by its copy yet
             full.finish();
@@ -90,7 +93,8 @@ final class SegmentList implements AutoCloseable {
         if (repacking == null) {
             return;
         }
-        var copy = repacking.step(REPACKED_AT_ONCE_BYTES, frames, memory);
+        long bytes = Math.min(REPACKED_AT_ONCE_BYTES, options.segmentBytes() / LEAST_STEPS);
+        var copy = repacking.step(bytes, frames, memory);
         if (copy == null) {
             return;
         }
