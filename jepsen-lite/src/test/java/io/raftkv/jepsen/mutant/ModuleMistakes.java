@@ -47,10 +47,11 @@ final class ModuleMistakes {
                     "replicas that write during a journal checkpoint are forgotten when it ends",
                     "raft-core",
                     "raft.host.GroupCommit",
-                    "                isInCheckpoint = false;\n" + "                journal.endCheckpoint();",
+                    "                isInCheckpoint = false;\n"
+                            + "                journal.endCheckpointWithoutFreeing();",
                     "                isInCheckpoint = false;\n"
                             + "                unsettled.clear();\n"
-                            + "                journal.endCheckpoint();"),
+                            + "                journal.endCheckpointWithoutFreeing();"),
             bug(
                     "entries go on the wire with the term of the message instead of their own",
                     "raft-core",

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /**
  * The loop that owns the journal. It writes the batches that have queued up while the disk was busy, whatever their
  * groups, and fsyncs them once. When the journal is full, it asks the replicas that have entries in it to fsync their
- * own logs, and discards the old part when all have done so.
+ * own logs, and frees the old part step by step when all have done so.
  */
 final class GroupCommit implements LoopBody {
 
@@ -118,8 +118,11 @@ final class GroupCommit implements LoopBody {
             awaited.removeIf(ReplicaHandle::hasLeft);
             if (awaited.isEmpty()) {
                 isInCheckpoint = false;
-                journal.endCheckpoint();
+                journal.endCheckpointWithoutFreeing();
             }
+        }
+        if (journal.free()) {
+            loop.wake(); // the batches that have arrived by then go first
         }
     }
 

@@ -26,16 +26,26 @@ public final class Journal implements AutoCloseable {
         void recover(List<Batch> batches) throws IOException;
     }
 
+    /** In how many steps a full file is freed. */
+    private static final int STEPS_TO_FREE = 8;
+
     private final Disk disk;
     private final Identity owner;
     private final StorageOptions options;
     private JournalFile current;
+
+    /** The number of the first file that is not deleted yet. */
+    private long oldest;
+
+    /** Since the last call of {@link #free}, which must keep up with them. */
+    private long writtenBytes;
 
     private Journal(Disk disk, Identity owner, StorageOptions options, JournalFile current) {
         this.disk = disk;
         this.owner = owner;
         this.options = options;
         this.current = current;
+        this.oldest = current.number();
     }
 
     /** Whether this disk has a journal. */
@@ -72,7 +82,9 @@ public final class Journal implements AutoCloseable {
 
     /** Writes these batches with one fsync; durable on return. There must be at least one, and each needs an entry. */
     public void append(List<Batch> batches) throws IOException {
+        long before = current.bytes();
         current.append(batches, options.preallocationStepBytes());
+        writtenBytes += current.bytes() - before;
     }
 
     /** Whether it is time for a {@linkplain #beginCheckpoint checkpoint}. */
@@ -87,9 +99,29 @@ public final class Journal implements AutoCloseable {
 
     /** Deletes the files from before {@link #beginCheckpoint}. All their entries must be durable elsewhere. */
     public void endCheckpoint() throws IOException {
-        long firstNeeded = current.number();
-        continueWith(firstNeeded); // first, so that recovery can tell a deleted file from a lost one
-        deleteBefore(firstNeeded);
+        endCheckpointWithoutFreeing(); // first, so that recovery can tell a deleted file from a lost one
+        deleteBefore(current.firstNeeded());
+    }
+
+    /** Like {@link #endCheckpoint}, but leaves the old files to {@link #free}. Recovery no longer reads them. */
+    public void endCheckpointWithoutFreeing() throws IOException {
+        continueWith(current.number());
+    }
+
+    /**
+     * Frees a part of the files that are no longer needed, and returns whether more is left. A system needs 10 ms or more
+     * for all blocks of a large file, and no batch should have to wait that long.
+     */
+    public boolean free() throws IOException {
+        long bytes = Math.max(options.segmentBytes() / STEPS_TO_FREE, 2 * writtenBytes);
+        writtenBytes = 0;
+        for (; oldest < current.firstNeeded(); oldest++) {
+            bytes -= JournalFile.free(disk, oldest, bytes);
+            if (bytes < 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void continueWith(long firstNeeded) throws IOException {
@@ -103,6 +135,7 @@ public final class Journal implements AutoCloseable {
                 JournalFile.delete(disk, number);
             }
         }
+        oldest = firstNeeded;
     }
 
     @Override

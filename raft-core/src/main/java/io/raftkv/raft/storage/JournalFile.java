@@ -57,6 +57,20 @@ final class JournalFile implements AutoCloseable {
         disk.delete(pathOf(number));
     }
 
+    /** Cuts this many bytes off a file, or deletes it if it has no more than that. Returns the size that it had. */
+    static long free(Disk disk, long number, long bytes) throws IOException {
+        long size;
+        try (var file = disk.open(pathOf(number))) {
+            size = file.size();
+            if (size > bytes) {
+                file.truncate(size - bytes);
+                return size;
+            }
+        }
+        delete(disk, number);
+        return size;
+    }
+
     long number() {
         return number;
     }
