@@ -45,6 +45,13 @@ class BusiestClientsTest {
         assertThat(shown()).isEmpty();
     }
 
+    @Test
+    void aClientWithoutAUserHasNoNameInAnyKeyspace() {
+        busiest.count(new ClientIdentity(null, "", "", "events"));
+
+        assertThat(shown()).singleElement().asString().contains("keyspace=\"events\",user=\"\"");
+    }
+
     private List<String> shown() {
         return meters.scrape()
                 .lines()

@@ -49,11 +49,7 @@ record ClientLoad(ClusterFacts facts, long maxClientRate, Consumer<Finding> find
         double total = 0;
         for (var server : facts.servers()) {
             for (var client : server.metrics().all("raftkv_client_requests_per_second")) {
-                var user = client.label("user");
-                rates.merge(
-                        (user.isEmpty() ? "the client" : "user " + user) + " at " + client.label("address"),
-                        client.value(),
-                        Double::sum);
+                rates.merge(nameOf(client), client.value(), Double::sum);
             }
             for (var all : server.metrics().all("raftkv_requests_per_second")) {
                 total += all.value();
@@ -74,6 +70,17 @@ record ClientLoad(ClusterFacts facts, long maxClientRate, Consumer<Finding> find
         } else if (rate >= NOTABLE_RATE) {
             findings.accept(new Finding(Problem.LOAD, cause + ", more than any other", ""));
         }
+    }
+
+    /** A user's label begins with the keyspace. Earlier servers put it there even without a user. */
+    private static String nameOf(Metrics.Series client) {
+        var keyspace = client.label("keyspace");
+        var user = client.label("user");
+        if (!keyspace.isEmpty() && user.startsWith(keyspace + "/")) {
+            user = user.substring(keyspace.length() + 1);
+        }
+        return (user.isEmpty() ? "the client" : "user " + user) + " at " + client.label("address")
+                + (keyspace.isEmpty() ? "" : " in keyspace " + keyspace);
     }
 
     /** A full disk and the alarm NOSPACE lead to the same code, and have findings of their own. */

@@ -5,6 +5,7 @@ import io.raftkv.client.HashKvResult;
 import io.raftkv.client.Member;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -42,11 +43,25 @@ record ClusterFacts(
     /** When a certificate is valid. */
     record Validity(Instant from, Instant until) {}
 
-    /** Ignores the scheme, which users may leave out. */
+    /** Whether it is any of the member's client URLs. Ignores the scheme, which users may leave out. */
     static boolean isAt(Member member, Endpoint endpoint) {
-        return member.endpoint()
-                .filter(own -> own.host().equals(endpoint.host()) && own.port() == endpoint.port())
-                .isPresent();
+        for (String url : member.clientUrls()) {
+            try {
+                var own = Endpoint.parse(url);
+                if (hostOf(own).equals(hostOf(endpoint)) && own.port() == endpoint.port()) {
+                    return true;
+                }
+            } catch (IllegalArgumentException unusable) {
+                // Such as the Unix socket of an etcd, which no endpoint names.
+            }
+        }
+        return false;
+    }
+
+    /** One spelling for each host, as far as that needs no lookup. */
+    private static String hostOf(Endpoint endpoint) {
+        var host = endpoint.host().toLowerCase(Locale.ROOT);
+        return host.equals("127.0.0.1") || host.equals("::1") ? "localhost" : host;
     }
 
     /** The name of a member, with the id that commands need. */

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each test changes the facts about a healthy cluster of three members, whose leader is the first. */
 class DiagnosisTest {
@@ -49,6 +51,21 @@ class DiagnosisTest {
 
         c.failure = ClusterFacts.Silence.WAITING + "waiting for a volume";
         assertOnly(Problem.DATA_LOST, "c (c) runs without its data");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "localhost, http://127.0.0.1:2379",
+        "::1, http://localhost:2379",
+        "Host.Example, https://host.example:2379",
+        "second, unix://socket http://first:2379 http://second:2379"
+    })
+    void aMemberThatIsDownIsReportedOnceHoweverItsEndpointIsSpelled(String host, String clientUrls) {
+        c.isDown = true;
+        c.host = host;
+        c.clientUrls = List.of(clientUrls.split(" "));
+
+        assertOnly(Problem.MEMBER_DOWN, "c (c) is down: refused");
     }
 
     @Test
@@ -291,6 +308,15 @@ class DiagnosisTest {
         assertOnly(Problem.RUNAWAY_CLIENT, "100 % of all");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', the client", "events/, the client", "events/shop, user shop"})
+    void theBusiestClientIsNamedWithItsKeyspace(String label, String name) {
+        a.metrics =
+                "raftkv_client_requests_per_second{address=\"10.0.0.9\",keyspace=\"events\",user=\"" + label + "\"} 50";
+
+        assertOnly(Problem.LOAD, name + " at 10.0.0.9 in keyspace events makes 50 requests");
+    }
+
     @Test
     void watchesAndLeasesAreAProblemOnlyNearTheirLimits() {
         all.forEach(each -> each.metrics = "raftkv_leases 5000");
@@ -332,7 +358,8 @@ class DiagnosisTest {
 
     private static final class Draft {
         private final long id;
-        private final String host;
+        private String host;
+        private List<String> clientUrls;
         private String name;
         private boolean isDown;
         private String failure = "refused";
@@ -347,6 +374,7 @@ class DiagnosisTest {
             this.id = id;
             this.host = name;
             this.name = name;
+            this.clientUrls = List.of("http://" + name + ":2379");
         }
 
         Endpoint endpoint() {
@@ -358,8 +386,7 @@ class DiagnosisTest {
         }
 
         Member member() {
-            return new Member(
-                    id, name, List.of("http://" + host + ":2380"), List.of("http://" + endpoint()), Member.Role.VOTER);
+            return new Member(id, name, List.of("http://" + host + ":2380"), clientUrls, Member.Role.VOTER);
         }
 
         ServerFacts server() {
