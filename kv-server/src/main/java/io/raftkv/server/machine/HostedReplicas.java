@@ -10,6 +10,7 @@ import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.backup.restore.StoreRestore;
+import io.raftkv.server.config.KeyspaceInLog;
 import io.raftkv.server.keyspace.Launch;
 import io.raftkv.server.keyspace.LocalReplicas;
 import io.raftkv.server.keyspace.NamedEnvironment;
@@ -212,6 +213,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         var storage = open();
         var replica = launch.replica();
         var parts = new Lifecycle();
+        String outer = KeyspaceInLog.enter(launch.keyspace().name()); // a replica logs before its loops run
         try {
             var hosted = launch.environment(storage.host().environmentOf(replica));
             var store = parts.add(storage.rocks().store(replica.server()));
@@ -233,6 +235,8 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         } catch (RuntimeException | Error e) {
             parts.close();
             throw e;
+        } finally {
+            KeyspaceInLog.enter(outer);
         }
     }
 
