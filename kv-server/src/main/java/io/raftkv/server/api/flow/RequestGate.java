@@ -1,14 +1,11 @@
 package io.raftkv.server.api.flow;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.server.budget.Charge;
 import io.raftkv.server.mvcc.KvError;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -239,43 +236,5 @@ public final class RequestGate {
         }
         delivered.add(cost);
         return true;
-    }
-
-    /** Estimates the memory of a parsed request. Two bytes of its encoding can become an object of fifty. */
-    private static final class ParsedSize {
-
-        private static final int OBJECT_BYTES = 64;
-
-        /** Counting the objects of a smaller request would cost more than it is worth. */
-        private static final int SMALL_BYTES = 256;
-
-        private ParsedSize() {}
-
-        static long of(Message request) {
-            int size = request.getSerializedSize();
-            boolean isFlat = size <= SMALL_BYTES
-                    || (request instanceof PutRequest
-                            && request.getUnknownFields().isEmpty());
-            return (long) RequestGate.WEIGHT * size + (isFlat ? 0 : OBJECT_BYTES * objectsIn(request));
-        }
-
-        private static long objectsIn(Object value) {
-            return switch (value) {
-                case Message message ->
-                    1 + objectsIn(message.getAllFields().values()) + objectsIn(message.getUnknownFields());
-                case Collection<?> values ->
-                    values.stream().mapToLong(ParsedSize::objectsIn).sum();
-                case UnknownFieldSet unknown -> objectsIn(unknown.asMap().values());
-                case UnknownFieldSet.Field field ->
-                    2L
-                            + field.getVarintList().size()
-                            + field.getFixed32List().size()
-                            + field.getFixed64List().size()
-                            + field.getLengthDelimitedList().size()
-                            + field.getGroupList().size()
-                            + objectsIn(field.getGroupList());
-                default -> 1;
-            };
-        }
     }
 }
