@@ -58,8 +58,8 @@ final class RareMistakes {
                     3,
                     ofServer(
                             "mvcc.TxnCompare",
-                            "case VALUE -> ",
-                            "case VALUE -> stored.value().toStringUtf8().equals(compare.getValue().toStringUtf8()) ? 0 : ")),
+                            "? ByteString.",
+                            "? stored.value().toStringUtf8().equals(compare.getValue().toStringUtf8()) ? 0 : ByteString.")),
             Mutant.of(
                     "the client library drops the lease of a put",
                     Trial.of("store", "none"),

@@ -85,7 +85,7 @@ public final class RevisionWriter implements TxnRunner.Source {
     }
 
     /** The current version of a key, without its value. */
-    private NewestVersion newest(ByteString key) {
+    NewestVersion newest(ByteString key) {
         var known = recent.get(key);
         if (known == null) {
             known = NewestVersion.of(stored(key), revision());

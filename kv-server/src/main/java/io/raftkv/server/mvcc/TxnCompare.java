@@ -3,50 +3,45 @@ package io.raftkv.server.mvcc;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.Compare.CompareTarget;
-import io.raftkv.server.store.Cursor;
-import io.raftkv.server.store.Space;
 
 /** Evaluates the compares of a Txn, which read <em>stored, result, given</em>, for every key of the interval. */
 final class TxnCompare {
     private TxnCompare() {}
 
     /**
-     * Whether a compare is true at a revision. An interval without keys is treated as one key whose numbers are all 0.
-     * It has no value, so comparing the value is false.
-     *
-     * @param keys a cursor over {@link Space#KEYS}
+     * Whether a compare is true at the source's revision. An interval without keys is treated as one key whose numbers
+     * are all 0. It has no value, so comparing the value is false.
      */
-    static boolean holds(Compare compare, Cursor keys, long revision) {
-        var scan = new KeyScan(keys, new Interval(compare.getKey(), compare.getRangeEnd()), revision);
+    static boolean holds(Compare compare, TxnRunner.Source source) {
+        var interval = new Interval(compare.getKey(), compare.getRangeEnd());
+        boolean needsValue = compare.getTarget() == CompareTarget.VALUE;
+        if (source instanceof RevisionWriter writer && interval.isSingleKey() && !needsValue) {
+            // The writer remembers the key, so this compare and a put of it search once at most.
+            return accepts(compare, order(writer.newest(compare.getKey()), compare));
+        }
+        var scan = new KeyScan(source.cursor(), interval, source.revision());
         if (!scan.next()) {
-            return compare.getTarget() != CompareTarget.VALUE && accepts(compare, Long.compare(0, given(compare)));
+            return !needsValue && accepts(compare, order(NewestVersion.notAliveAt(source.revision()), compare));
         }
         do {
-            if (!holds(compare, scan.version())) {
+            var stored = scan.version();
+            int order = needsValue
+                    ? ByteString.unsignedLexicographicalComparator().compare(stored.value(), compare.getValue())
+                    : order(NewestVersion.of(stored, source.revision()), compare);
+            if (!accepts(compare, order)) {
                 return false;
             }
         } while (scan.next());
         return true;
     }
 
-    private static boolean holds(Compare compare, StoredVersion stored) {
-        int order = switch (compare.getTarget()) {
-            case VERSION -> Long.compare(stored.version(), compare.getVersion());
-            case CREATE -> Long.compare(stored.createRevision(), compare.getCreateRevision());
-            case MOD -> Long.compare(stored.modRevision(), compare.getModRevision());
-            case LEASE -> Long.compare(stored.lease(), compare.getLease());
-            case VALUE -> ByteString.unsignedLexicographicalComparator().compare(stored.value(), compare.getValue());
-            case UNRECOGNIZED -> 0;
-        };
-        return accepts(compare, order);
-    }
-
-    private static long given(Compare compare) {
+    /** Compares one of a key's numbers with the given one. */
+    private static int order(NewestVersion key, Compare compare) {
         return switch (compare.getTarget()) {
-            case VERSION -> compare.getVersion();
-            case CREATE -> compare.getCreateRevision();
-            case MOD -> compare.getModRevision();
-            case LEASE -> compare.getLease();
+            case VERSION -> Long.compare(key.version(), compare.getVersion());
+            case CREATE -> Long.compare(key.createRevision(), compare.getCreateRevision());
+            case MOD -> Long.compare(key.isAlive() ? key.written().main() : 0, compare.getModRevision());
+            case LEASE -> Long.compare(key.lease(), compare.getLease());
             case VALUE, UNRECOGNIZED -> 0;
         };
     }

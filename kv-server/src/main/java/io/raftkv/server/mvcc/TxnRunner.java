@@ -56,7 +56,7 @@ public record TxnRunner(Source source, ResponseSize answer) {
     private Plan choose(TxnRequest request) {
         boolean succeeded = true;
         for (var compare : request.getCompareList()) {
-            succeeded = succeeded && TxnCompare.holds(compare, source.cursor(), source.revision());
+            succeeded = succeeded && TxnCompare.holds(compare, source);
         }
         List<RequestOp> chosen = succeeded ? request.getSuccessList() : request.getFailureList();
         List<Plan> nested = new ArrayList<>();

@@ -24,7 +24,10 @@ final class WrittenKeys {
 
     /** Refuses a branch that writes a key twice. */
     static void check(List<RequestOp> branch) throws KvException {
-        of(branch);
+        // Most branches have a single operation, which by itself writes no key twice.
+        if (branch.size() > 1 || (branch.size() == 1 && branch.getFirst().hasRequestTxn())) {
+            of(branch);
+        }
     }
 
     private static WrittenKeys of(List<RequestOp> branch) throws KvException {
