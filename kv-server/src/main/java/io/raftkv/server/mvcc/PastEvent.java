@@ -48,7 +48,8 @@ public final class PastEvent {
             plain = isDeletion() ? deletion() : put();
             event = plain;
         }
-        if (!withPrevious) {
+        boolean isCreation = !isDeletion() && version.version() == 1;
+        if (!withPrevious || isCreation) {
             return plain;
         }
         var full = eventWithPrevious;
