@@ -7,7 +7,6 @@ import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +50,15 @@ public record StoreState(long revision, long compactedRevision, long appliedInde
         }
 
         static Format of(long version) {
-            return Stream.of(values())
-                    .filter(format -> format.version == version)
-                    .findFirst()
-                    .orElseThrow(() -> new StorageException(
-                            "the data in directory store, or a snapshot received for it, has format version " + version
-                                    + ", but this release knows only versions up to " + values().length
-                                    + ": start the release that wrote it, or a later one"));
+            for (Format format : values()) { // no stream, because this runs for most reads
+                if (format.version == version) {
+                    return format;
+                }
+            }
+            throw new StorageException(
+                    "the data in directory store, or a snapshot received for it, has format version " + version
+                            + ", but this release knows only versions up to " + values().length
+                            + ": start the release that wrote it, or a later one");
         }
 
         public Format atLeast(Format other) {

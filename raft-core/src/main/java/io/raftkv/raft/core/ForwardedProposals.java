@@ -15,6 +15,10 @@ import java.util.List;
 public record ForwardedProposals(long from, long to, long term, List<Proposal> proposals) implements Message {
     @Override
     public long payloadBytes() {
-        return proposals.stream().mapToLong(Proposal::sizeInBytes).sum();
+        long bytes = 0;
+        for (Proposal proposal : proposals) {
+            bytes += proposal.sizeInBytes();
+        }
+        return bytes;
     }
 }
