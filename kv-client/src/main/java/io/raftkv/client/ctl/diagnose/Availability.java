@@ -37,7 +37,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
         missing.forEach(this::down);
         facts.strangers().forEach(this::stranger);
         for (var silence : facts.silent()) {
-            if (missing.stream().noneMatch(member -> ClusterFacts.isAt(member, silence.endpoint()))) {
+            if (missing.stream().noneMatch(member -> ClusterFacts.advertises(member, silence.endpoint()))) {
                 report(
                         Problem.MEMBER_DOWN,
                         "endpoint " + silence.endpoint() + " does not answer: " + silence.reason(),

@@ -43,8 +43,18 @@ record ClusterFacts(
     /** When a certificate is valid. */
     record Validity(Instant from, Instant until) {}
 
-    /** Whether it is any of the member's client URLs. Ignores the scheme, which users may leave out. */
+    /** Whether it is the endpoint at which a survey asks the member. Ignores the scheme, which users may leave out. */
     static boolean isAt(Member member, Endpoint endpoint) {
+        return member.endpoint()
+                .filter(own -> own.host().equals(endpoint.host()) && own.port() == endpoint.port())
+                .isPresent();
+    }
+
+    /**
+     * Whether it is any of the member's client URLs, in any spelling. Members may share one, such as that of a load
+     * balancer, so this says neither who answers there nor that the member has been asked.
+     */
+    static boolean advertises(Member member, Endpoint endpoint) {
         for (String url : member.clientUrls()) {
             try {
                 var own = Endpoint.parse(url);

@@ -65,7 +65,19 @@ class DiagnosisTest {
         c.host = host;
         c.clientUrls = List.of(clientUrls.split(" "));
 
-        assertOnly(Problem.MEMBER_DOWN, "c (c) is down: refused");
+        assertOnly(Problem.MEMBER_DOWN, "c (c) is down");
+    }
+
+    @Test
+    void aSharedClientUrlIsNobodysAddress() {
+        all.forEach(each -> each.clientUrls = List.of("http://" + each.name + ":2379", "http://balancer:2379"));
+        c.host = "balancer";
+        c.cluster = 2;
+
+        assertThat(findings())
+                .filteredOn(finding -> finding.problem() == Problem.OTHER_CLUSTER)
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.remedy()).doesNotContain("--rebuild-from-peers"));
     }
 
     @Test
