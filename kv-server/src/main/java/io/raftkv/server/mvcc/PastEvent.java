@@ -48,6 +48,7 @@ public final class PastEvent {
             plain = isDeletion() ? deletion() : put();
             event = plain;
         }
+        // No revision deletes a key and puts it again (WrittenKeys), so a first version has none before it.
         boolean isCreation = !isDeletion() && version.version() == 1;
         if (!withPrevious || isCreation) {
             return plain;

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the newest versions of recently written keys. It avoids searching for them, which costs more than the rest
+ * A cache of the newest versions of keys that writes have recently put, deleted or compared. It avoids searching for them, which costs more than the rest
  * of a put and most of a read. Its content must match the store and the current batch, so it must be {@linkplain #clear
  * cleared} when a batch is discarded or the store's contents are replaced.
  *

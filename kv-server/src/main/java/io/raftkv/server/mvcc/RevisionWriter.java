@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The writes of one request, which form a new revision. They share the main revision and are numbered within it. A
  * request without writes creates no revision.
  *
- * <p>A put costs two writes. It also needs one seek for the previous version, unless the key was written recently.
+ * <p>A put costs two writes. It also needs one seek for the previous version, unless the key was written or compared recently.
  */
 public final class RevisionWriter implements TxnRunner.Source {
     private final StoreTransaction transaction;

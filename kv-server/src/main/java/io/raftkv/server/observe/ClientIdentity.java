@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClientIdentity(@Nullable InetSocketAddress address, String user, String certificate, String keyspace) {
 
-    /** The user, or else the name in the certificate. It follows the keyspace and a slash, except in the first. Empty without either. */
+    /**
+     * The user, or else the name in the certificate; empty if there is neither. A name follows the keyspace and a slash,
+     * except in the first.
+     */
     public String name() {
         var name = user.isEmpty() ? certificate : user;
         return keyspace.isEmpty() || name.isEmpty() ? name : keyspace + "/" + name;

@@ -5,7 +5,7 @@ package io.raftkv.server.state;
  *
  * @param recordsPerStep how many keys or events a deletion, a compaction or a reader of the history handles at a time, at
  *     least 1
- * @param recentVersionsBytes the size of the cache of recently written keys
+ * @param recentVersionsBytes the size of the cache of recently written or compared keys
  * @param recentEventsBytes the size of the events that are kept for watches
  */
 public record StoreLimits(int recordsPerStep, long recentVersionsBytes, long recentEventsBytes) {

@@ -2,7 +2,7 @@ package io.raftkv.server.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** A cursor that is created on first use. A batch that only puts recently written keys needs none. */
+/** A cursor that is created on first use. A batch that only compares and puts recently used keys needs none. */
 public final class LateCursor implements AutoCloseable {
     private final ReadView view;
     private final Space space;

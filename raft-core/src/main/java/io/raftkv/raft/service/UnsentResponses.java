@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the responses that wait for clients which do not read them, such as suspended ones. They would otherwise take
- * all of the network's memory, which the messages to the peers need, too. A response beyond the limit is dropped, and its
- * client asks again. Only for calls with a single response. Thread-safe.
+ * all of the network's memory, which the messages to the peers need, too. A response beyond the limit is dropped, which
+ * its client treats as a lost one. Only for calls with a single response. Thread-safe.
  */
 final class UnsentResponses implements ServerInterceptor {
 
@@ -26,7 +26,7 @@ final class UnsentResponses implements ServerInterceptor {
 
     private static final long BYTES_IN_ALL = 64 << 20;
 
-    /** So much is never refused to a connection, so that others cannot lock it out. */
+    /** So much is never refused to a connection, so that others cannot block its small responses. */
     private static final long RESERVED_BYTES = 64 << 10;
 
     /** The objects of a call, which count more than a small response. */

@@ -37,7 +37,7 @@ public final class Journal implements AutoCloseable {
     /** The number of the first file that is not deleted yet. */
     private long oldest;
 
-    /** Since the last call of {@link #free}, which must keep up with them. */
+    /** The bytes appended since the last call of {@link #free}, which must keep up with them. */
     private long writtenBytes;
 
     private Journal(Disk disk, Identity owner, StorageOptions options, JournalFile current) {
@@ -116,10 +116,11 @@ public final class Journal implements AutoCloseable {
         long bytes = Math.max(options.segmentBytes() / STEPS_TO_FREE, 2 * writtenBytes);
         writtenBytes = 0;
         for (; oldest < current.firstNeeded(); oldest++) {
-            bytes -= JournalFile.free(disk, oldest, bytes);
-            if (bytes < 0) {
+            long formerSize = JournalFile.free(disk, oldest, bytes);
+            if (formerSize > bytes) {
                 return true;
             }
+            bytes -= formerSize;
         }
         return false;
     }

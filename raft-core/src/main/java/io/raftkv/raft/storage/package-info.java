@@ -103,8 +103,8 @@
  * <p>The last segment may end with zeros that were allocated in advance. Most appends then change neither the length
  * nor the blocks of the file, and an fsync writes the data only. A segment is fsynced as a whole before the next one is
  * created. If small batches have left more than half of it empty, its entries are written again without gaps, to
- * a new file that replaces it. Each step copies 256 KiB of the old file, with a batch or while there is none, so the next
- * segment usually begins in the meantime. A restart or a truncation before the last step leaves the old file as it is.
+ * a new file that replaces it. Each step copies up to 256 KiB of the old file, with a batch or while there is none, so the
+ * next segment usually begins in the meantime. A restart or a truncation before the last step leaves the old file as it is.
  *
  * <p><b>A segment ends where the next one begins</b>, even if its file has more frames. To truncate the log, the server
  * creates a segment that begins at the first deleted entry; the frames of the deleted entries stay where they are and

@@ -34,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -199,11 +200,14 @@ class RaftServerTest {
     }
 
     @Test
-    void clientsThatDoNotReadHoldLimitedMemoryAndDoNotLockOutOthers() {
-        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(new Zeros()));
+    void clientsThatDoNotReadHoldLimitedMemoryAndOnlyDelayTheLargeAnswersOfOthers() {
+        var state = new Zeros();
+        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(state));
         var reading = client(CLUSTER, 1);
         var unused = reading.query(bytes(1)).join();
         var stuck = new ArrayList<ManagedChannel>();
+        var refusals = new ArrayList<List<Status.Code>>();
+        CompletableFuture<ByteBuffer> large;
         try {
             // The fifth finds the memory for all clients taken.
             for (int held : new int[] {16, 16, 16, 16, 0}) {
@@ -211,28 +215,21 @@ class RaftServerTest {
                         .usePlaintext()
                         .flowControlWindow(64 << 10)
                         .build());
-                var refusals = askWithoutReading(stuck.getLast(), 24);
-                await().until(() -> refusals.size() >= 24 - held);
-                assertThat(refusals).hasSize(24 - held).containsOnly(Status.Code.RESOURCE_EXHAUSTED);
+                refusals.add(askWithoutReading(stuck.getLast(), 24));
+                await().until(() -> refusals.getLast().size() >= 24 - held && state.asked(MIB) == 24 * stuck.size());
                 assertThat(reading.query(bytes(1000)).join().remaining()).isEqualTo(1000);
             }
+            large = reading.query(bytes(20 * MIB));
+            await().until(() -> state.asked(20 * MIB) > 1);
+
+            assertThat(large).isNotDone();
+            assertThat(refusals).map(List::size).containsExactly(8, 8, 8, 8, 24);
+            assertThat(refusals).flatMap(codes -> codes).containsOnly(Status.Code.RESOURCE_EXHAUSTED);
         } finally {
             stuck.forEach(ManagedChannel::shutdownNow);
         }
 
-        assertThat(reading.query(bytes(20 * MIB)).join().remaining()).isEqualTo(20 * MIB);
-    }
-
-    @Test
-    void clientThatAsksForMoreThanItMayHoldGetsAllAnswersInTheEnd() {
-        servers.put(1L, builder(CLUSTER, 1).bootstrap(address(1)).start(new Zeros()));
-        var client = client(CLUSTER, 1);
-
-        var sizes = Stream.generate(() -> client.query(bytes(MIB)).thenApply(ByteBuffer::remaining))
-                .limit(80)
-                .toList();
-
-        assertThat(sizes.stream().map(CompletableFuture::join)).containsOnly(MIB);
+        assertThat(large.join().remaining()).isEqualTo(20 * MIB);
     }
 
     /** Asks for answers of 1 MiB each. The result collects the codes of the calls that end. */
@@ -259,6 +256,13 @@ class RaftServerTest {
 
     /** Has no content, and answers with as many bytes as a question says. */
     private static final class Zeros implements InMemoryStateMachine.State<ByteBuffer>, Queryable<ByteBuffer> {
+        private final List<Integer> sizes = new CopyOnWriteArrayList<>();
+
+        /** How often an answer of this size was made. */
+        int asked(int size) {
+            return Collections.frequency(sizes, size);
+        }
+
         @Override
         public ByteBuffer apply(ByteBuffer command) {
             return query(command);
@@ -266,7 +270,8 @@ class RaftServerTest {
 
         @Override
         public ByteBuffer query(ByteBuffer question) {
-            return ByteBuffer.allocate((int) question.getLong());
+            sizes.add((int) question.getLong());
+            return ByteBuffer.allocate(sizes.getLast());
         }
 
         @Override
