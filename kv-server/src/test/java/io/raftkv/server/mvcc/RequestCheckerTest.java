@@ -126,6 +126,11 @@ class RequestCheckerTest {
         duplicate(txn(op(txn(op(get("a"))).addFailure(op(put("a", "2")))), op(put("a", "1"))));
     }
 
+    @Test
+    void nestedTxnIsCheckedEvenIfItIsTheOnlyOperation() {
+        duplicate(txn(op(txn(op(put("a", "1")), op(put("a", "2"))))));
+    }
+
     private void duplicate(TxnRequest.Builder request) {
         refused(DUPLICATE, () -> checker.check(request.build()));
     }
