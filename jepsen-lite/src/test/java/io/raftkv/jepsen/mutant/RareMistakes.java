@@ -16,8 +16,8 @@ final class RareMistakes {
                             1,
                             ofCore(
                                     "storage.Journal",
-                                    "continueWith(firstNeeded); //",
-                                    "deleteBefore(firstNeeded); continueWith(firstNeeded); //"))
+                                    "continueWith(current.number());",
+                                    "deleteBefore(current.number()); continueWith(current.number());"))
                     .foundBy(2),
             Mutant.of(
                             "a truncation removes its marker before the deletions of segments are durable",

@@ -73,7 +73,7 @@ class KeyspacesTest {
     /** No keyspace exists yet when the fault is due. */
     @Test
     void lossWaitsUntilTheKeyspaceCanSurviveIt() {
-        TestResult result = run(3, 5, "100ms lose-replica start lose-replica events S1", Build.CORRECT);
+        TestResult result = run(3, 10, "100ms lose-replica start lose-replica events S1", Build.CORRECT);
 
         assertThat(result.conclusion()).isEqualTo(Conclusion.GOOD);
         assertThat(KeyspaceTally.of(result)).contains(new KeyspaceTally(0, 0, 0, 0, 0, 1));
