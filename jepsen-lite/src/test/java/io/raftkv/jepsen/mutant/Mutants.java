@@ -71,7 +71,7 @@ final class Mutants {
             Mutant.of(Mistakes.VOTE_DESPITE_LEASE, Trial.of("register", "unheard-leader.txt"), 3)
                     .in(LEASES),
             Mutant.of(Mistakes.LEASE_FORGOTTEN, Trial.of("register", "forgotten-promise.txt"), 3)
-                    .foundBy(3)
+                    .foundBy(11)
                     .in(LEASES),
             Mutant.of(
                     Mistakes.SINGLE_SERVER_READS_EARLY,
@@ -209,7 +209,7 @@ final class Mutants {
                                     "watch.Deliveries",
                                     "open.cancelCompacted(watch, news.compactedRevision())",
                                     "watch.moveTo(news.compactedRevision())"))
-                    .foundBy(2)
+                    .foundBy(18)
                     .in(COMPACTION),
             Mutant.of(
                     "a member that lags shows a watch older events than it asked for (duplicate after a reconnect)",

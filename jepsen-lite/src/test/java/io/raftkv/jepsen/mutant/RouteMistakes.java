@@ -36,13 +36,14 @@ final class RouteMistakes {
                     5,
                     ofServer("api.route.Relay", ": CONNECTION_LOST);", ": NO_REPLICA);")),
             Mutant.of(
-                    "a forwarded write whose connection was lost is sent to another machine",
-                    keyspaces("none"),
-                    10,
-                    ofServer(
-                            "api.route.Relay",
-                            "if (ForwardingService.DECLINED.equals(verdict)) {",
-                            "if (verdict == null || ForwardingService.DECLINED.equals(verdict)) {")),
+                            "a forwarded write whose connection was lost is sent to another machine",
+                            keyspaces("none"),
+                            10,
+                            ofServer(
+                                    "api.route.Relay",
+                                    "if (ForwardingService.DECLINED.equals(verdict)) {",
+                                    "if (verdict == null || ForwardingService.DECLINED.equals(verdict)) {"))
+                    .foundBy(11),
             Mutant.of(
                     "a forwarded watch gets only its first response",
                     keyspaces("none").seconds(4),
