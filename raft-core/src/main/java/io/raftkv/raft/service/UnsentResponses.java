@@ -9,10 +9,13 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.raftkv.raft.transport.LogLimiter;
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Limits the responses that wait for clients which do not read them, such as suspended ones. They would otherwise take
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * its client treats as a lost one. Only for calls with a single response. Thread-safe.
  */
 final class UnsentResponses implements ServerInterceptor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnsentResponses.class);
 
     /** The last response may exceed these limits, so that one of any size can be sent. */
     private static final long BYTES_PER_CONNECTION = 16 << 20;
@@ -39,6 +44,8 @@ final class UnsentResponses implements ServerInterceptor {
     private final Map<@Nullable SocketAddress, Long> bytesByConnection = new HashMap<>();
 
     private long bytesInAll;
+
+    private final LogLimiter limiter = new LogLimiter(System::nanoTime);
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -65,6 +72,13 @@ final class UnsentResponses implements ServerInterceptor {
         if (fits) {
             bytesByConnection.put(connection, own + bytes);
             bytesInAll += bytes;
+        } else if (limiter.isNews(DROPPED)) {
+            LOG.warn(
+                    "dropping responses, because too many wait for their clients; look for a client that is suspended,"
+                            + " or asks for much at once client={} its_bytes={} all_bytes={}",
+                    connection,
+                    own,
+                    bytesInAll);
         }
         return fits;
     }

@@ -20,6 +20,7 @@ import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftListener;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.session.Sum;
+import io.raftkv.raft.transport.LogRecorder;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.raft.transport.TestAuthority;
 import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
@@ -208,7 +209,7 @@ class RaftServerTest {
         var stuck = new ArrayList<ManagedChannel>();
         var refusals = new ArrayList<List<Status.Code>>();
         CompletableFuture<ByteBuffer> large;
-        try {
+        try (var log = new LogRecorder()) {
             // The fifth finds the memory for all clients taken.
             for (int held : new int[] {16, 16, 16, 16, 0}) {
                 stuck.add(NettyChannelBuilder.forTarget(address(1))
@@ -223,6 +224,7 @@ class RaftServerTest {
             await().until(() -> state.asked(20 * MIB) > 1);
 
             assertThat(large).isNotDone();
+            assertThat(log.lines("dropping responses")).isNotEmpty();
             assertThat(refusals).map(List::size).containsExactly(8, 8, 8, 8, 24);
             assertThat(refusals).flatMap(codes -> codes).containsOnly(Status.Code.RESOURCE_EXHAUSTED);
         } finally {
