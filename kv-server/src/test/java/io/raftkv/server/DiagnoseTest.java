@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -49,6 +50,20 @@ class DiagnoseTest {
     void anEndpointWithoutAServerIsNamedAndAllFactsOfTheOtherAreRead() {
         assertThat(whileRunning.getFirst()).startsWith("WARNING: endpoint 127.0.0.1:");
         assertThat(whileRunning).noneMatch(line -> line.contains("not checked"));
+    }
+
+    @Test
+    void aMemberIsAskedAtItsOwnUrlEvenIfItSharesTheGivenOne() {
+        try (var cluster = new OperatedCluster(copy, 2)) {
+            String urls = "http://" + cluster.endpoint(2) + ",http://" + cluster.endpoint(1);
+            var second = CompletableFuture.runAsync(
+                    () -> cluster.startWith(2, "--advertise-client-urls=" + urls), Thread::startVirtualThread);
+            cluster.start(1);
+            second.join();
+            await().until(() -> cluster.kvctl(1, "member list").text().contains(cluster.endpoint(2)));
+
+            assertThat(cluster.kvctl(1, "diagnose --interval=1ms").text()).doesNotContain("not at its client URL");
+        }
     }
 
     @Test
