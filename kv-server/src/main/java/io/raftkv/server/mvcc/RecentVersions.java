@@ -9,9 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the newest versions of keys that writes have recently put, deleted or compared. It avoids searching for them, which costs more than the rest
- * of a put and most of a read. Its content must match the store and the current batch, so it must be {@linkplain #clear
- * cleared} when a batch is discarded or the store's contents are replaced.
+ * A cache of the newest versions of keys that writes have recently put, deleted or compared. It avoids searching for
+ * them, which costs more than the rest of a put and most of a read. Its content must match the store and the current
+ * batch, so it must be {@linkplain #clear cleared} when a batch is discarded or the store's contents are replaced.
  *
  * <p>Its size is limited, and the key that was added first is dropped first. A busy key then costs one search now and
  * then. Only the applier writes to it, because another thread
