@@ -62,7 +62,6 @@
     <netty.version>4.2.18.Final</netty.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <caffeine.version>3.2.4</caffeine.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
@@ -215,11 +214,6 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.ben-manes.caffeine</groupId>
-        <artifactId>caffeine</artifactId>
-        <version>${caffeine.version}</version>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>

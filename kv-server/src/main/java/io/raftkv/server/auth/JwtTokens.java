@@ -1,7 +1,5 @@
 package io.raftkv.server.auth;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -105,8 +103,7 @@ final class JwtTokens implements Tokens {
     /** Null if this member only checks tokens. */
     private final @Nullable JWSSigner signer;
 
-    private final Cache<String, Verified> verified =
-            Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
+    private final RecentTokens<Verified> verified;
 
     /**
      * Reads the keys.
@@ -117,6 +114,7 @@ final class JwtTokens implements Tokens {
         this.algorithm = JWSAlgorithm.parse(settings.method());
         this.ttl = settings.ttl();
         this.clock = clock;
+        this.verified = new RecentTokens<>(MAX_VERIFIED, clock);
         try {
             if (JWSAlgorithm.Family.HMAC_SHA.contains(algorithm)) {
                 byte[] secret = secret(required(PRIVATE_KEY, settings.privateKey()));
@@ -289,13 +287,13 @@ final class JwtTokens implements Tokens {
     }
 
     private @Nullable Caller readIn(@Nullable String keyspace, String token) {
-        var known = verified.getIfPresent(token);
+        var known = verified.get(token);
         if (known == null) {
             known = verify(token);
             if (known == null || known.caller().user().isEmpty()) {
                 return null;
             }
-            verified.put(token, known);
+            verified.put(token, known, known.expiresAtMillis());
         }
         return Objects.equals(keyspace, known.keyspace()) && clock.millis() < known.expiresAtMillis()
                 ? known.caller()

@@ -1,7 +1,5 @@
 package io.raftkv.server.auth;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import io.raftkv.server.rights.AuthState;
 import io.raftkv.server.rights.Caller;
@@ -34,16 +32,12 @@ final class SimpleTokens implements Tokens {
 
     private final Duration ttl;
     private final InstantSource clock;
-    private final Cache<String, Used> inUse;
+    private final RecentTokens<Used> inUse;
 
     SimpleTokens(Duration ttl, InstantSource clock) {
         this.ttl = ttl;
         this.clock = clock;
-        this.inUse = Caffeine.newBuilder()
-                .maximumSize(MAX_IN_USE)
-                .expireAfterAccess(ttl)
-                .ticker(() -> clock.millis() * 1_000_000)
-                .build();
+        this.inUse = new RecentTokens<>(MAX_IN_USE, clock);
     }
 
     /** Each keyspace has its own random key, so they can share the cache. */
@@ -77,13 +71,10 @@ final class SimpleTokens implements Tokens {
         if (key.isEmpty()) {
             return null;
         }
-        var used = inUse.getIfPresent(token);
-        if (used != null && used.key().equals(key)) {
-            return used.caller();
-        }
-        var caller = check(token, key);
+        var used = inUse.get(token);
+        var caller = used != null && used.key().equals(key) ? used.caller() : check(token, key);
         if (caller != null) {
-            inUse.put(token, new Used(caller, key));
+            inUse.put(token, new Used(caller, key), clock.millis() + ttl.toMillis());
         }
         return caller;
     }

@@ -110,6 +110,7 @@ public final class FurtherKeyspaces {
                 config.timers().electionTimeout()));
         forwarder.register(machine.meters().registry());
         catalog.store().onCatalogChange(forwarder::forgetFormerMachines); // the controller records each removal
+        catalog.store().onCatalogChange(forwarder::forgetRemovedKeyspaces);
         var environment = new SystemEnvironment(
                         config.name() + "/keyspaces",
                         first.disk(), // each replica gets its own instead

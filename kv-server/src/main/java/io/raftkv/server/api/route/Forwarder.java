@@ -1,7 +1,5 @@
 package io.raftkv.server.api.route;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -19,7 +17,6 @@ import io.raftkv.server.proto.PageRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,9 +55,8 @@ public final class Forwarder implements AutoCloseable {
     private final LocalKeyspaces local;
     private final Map<String, Link> links = new ConcurrentHashMap<>();
 
-    /** The limits for the forwarded calls of each group. Open calls keep their entry alive. */
-    private final Cache<Long, OpenCalls> limits =
-            Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+    /** The limits for the forwarded calls of each group. */
+    private final Map<Long, OpenCalls> limits = new ConcurrentHashMap<>();
 
     private final LongAdder forwarded = new LongAdder();
     private volatile boolean isClosed;
@@ -102,8 +98,7 @@ public final class Forwarder implements AutoCloseable {
     @SuppressWarnings("unchecked") // it sends only encoded messages, and reads requests only as protobuf messages
     <Q, A> ServerCall.Listener<Q> forward(Keyspace keyspace, ServerCall<Q, A> call, Metadata headers) {
         forwarded.increment();
-        var its = Objects.requireNonNull(
-                limits.get(keyspace.group(), group -> local.limitFor("the keyspace " + keyspace.name())));
+        var its = limits.computeIfAbsent(keyspace.group(), group -> local.limitFor("the keyspace " + keyspace.name()));
         return its.interceptCall(call, headers, (open, same) -> {
             var relay = new Relay<Q>(
                     (ServerCall<Q, Object>) open, headers, table.clusterIdOf(keyspace), new Search(keyspace));
@@ -214,6 +209,11 @@ public final class Forwarder implements AutoCloseable {
                 link.channel().shutdown();
             }
         });
+    }
+
+    /** Drops the limits of keyspaces that were removed. Does not block. */
+    public void forgetRemovedKeyspaces() {
+        limits.keySet().removeIf(group -> !table.exists(group));
     }
 
     /** Closes the connections. */

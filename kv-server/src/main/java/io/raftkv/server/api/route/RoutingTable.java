@@ -70,6 +70,11 @@ public final class RoutingTable {
         return known.byName().get(name);
     }
 
+    /** Whether there is a keyspace with this group, as far as this machine has applied the catalog. */
+    boolean exists(long group) {
+        return store.catalog().keyspace(group) != null;
+    }
+
     /** Whether this machine has a replica of the keyspace that is not being moved away. */
     boolean staysHere(Keyspace keyspace) {
         var own = keyspace.replicaOn(node.status().self());
