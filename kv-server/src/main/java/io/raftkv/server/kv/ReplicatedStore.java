@@ -12,6 +12,8 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeResponse;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import io.raftkv.client.proto.etcdserverpb.TxnResponse;
+import io.raftkv.common.ProposalWindow;
+import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.catalog.Catalog;
@@ -42,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * gRPC.
  *
  * <p>All methods return immediately and are safe for use by any thread. A future fails with a {@link KvException}
- * if the request was refused, and with a {@link io.raftkv.raft.node.RaftException} if the cluster could not process
+ * if the request was refused, and with a {@link RaftException} if the cluster could not process
  * it.
  */
 public final class ReplicatedStore {
@@ -93,7 +95,7 @@ public final class ReplicatedStore {
                 maxRequestBytes,
                 readers,
                 quota,
-                new ProposalWindow(windowBytes),
+                new ProposalWindow(windowBytes, ReplicatedStore::refusalBehind),
                 null,
                 Caller.MEMBER,
                 CompletableFuture.completedFuture(null));
@@ -385,6 +387,13 @@ public final class ReplicatedStore {
         int weight = request.hasRenewLeases() ? 0 : command.size(); // leases would expire while their renewal waits
         return window.propose(weight, () -> node.propose(command.asReadOnlyByteBuffer(), times))
                 .thenCompose(result -> answer(result, responseType, room));
+    }
+
+    /** Why a proposal is refused that has waited behind a failed one. */
+    private static Throwable refusalBehind(Throwable failure) {
+        var cause = RaftNode.causeOf(failure);
+        boolean isAlsoTrueOfIt = cause instanceof RaftException.NoLeader || cause instanceof RaftException.DiskFull;
+        return isAlsoTrueOfIt ? cause : new KvException(KvError.TOO_MANY_REQUESTS);
     }
 
     private static <T extends Message> CompletableFuture<T> answer(

@@ -45,7 +45,8 @@ public final class GrpcServer extends Server {
      * @param sockets has the event loops, the type of sockets and the local address
      * @param services with their interceptors
      * @param others handles the methods that {@code services} lack; null to answer {@code UNIMPLEMENTED}
-     * @param tracers only {@code filterContext} and {@code streamClosed} of its tracers are called
+     * @param tracers only {@code filterContext}, {@code inboundWireSize} and {@code streamClosed} of its tracers are
+     *     called
      * @param pipeline sets up an accepted connection. The handler must be added once the connection is to speak HTTP/2,
      *     behind TLS if that is used. It is also the connection's {@link ServerStreams}
      */

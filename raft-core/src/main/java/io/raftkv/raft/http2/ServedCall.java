@@ -158,6 +158,7 @@ final class ServedCall<Q, A> extends Stream {
     /** A call that is closed keeps nothing, because its status may wait long for a client that does not read. */
     @Override
     void onData(ByteBuf payload) throws Http2Exception {
+        tracer.inboundWireSize(payload.readableBytes());
         if (status == null) {
             super.onData(payload);
         }

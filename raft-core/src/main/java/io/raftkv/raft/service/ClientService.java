@@ -43,9 +43,9 @@ final class ClientService extends RaftClientsGrpc.RaftClientsImplBase {
         node = newNode;
     }
 
-    /** This service, with a limit on the responses that its clients do not read. */
+    /** This service, with a limit on the memory that its clients take. */
     BindableService limited() {
-        var definition = ServerInterceptors.intercept(this, new UnsentResponses());
+        var definition = ServerInterceptors.intercept(this, new LimitedCalls());
         return () -> definition;
     }
 

@@ -1,6 +1,7 @@
 package io.raftkv.raft.service;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.node.Queryable;
@@ -63,9 +64,10 @@ public final class RaftClient implements AutoCloseable {
         return session.propose(command);
     }
 
+    /** The session has copied the command, and never changes it. */
     private CompletableFuture<ByteBuffer> proposeOnce(ByteBuffer command) {
         return endpoints
-                .call(ClientRequest.newBuilder().setCommand(ByteString.copyFrom(command)), Duration.ZERO)
+                .call(ClientRequest.newBuilder().setCommand(UnsafeByteOperations.unsafeWrap(command)), Duration.ZERO)
                 .thenApply(RaftClient::resultOf);
     }
 

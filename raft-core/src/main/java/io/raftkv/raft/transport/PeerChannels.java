@@ -20,6 +20,7 @@ import io.raftkv.common.Internal;
 import io.raftkv.raft.http2.CallReset;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
+import io.raftkv.raft.http2.InboundBytes;
 import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -162,7 +163,7 @@ public final class PeerChannels {
                 settings,
                 services,
                 null,
-                new CallReset(StreamEnd.factory()),
+                new InboundBytes(new CallReset(StreamEnd.factory())),
                 (channel, handler) -> {
                     if (tls != null) {
                         channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));

@@ -86,13 +86,20 @@ final class RawClient implements AutoCloseable {
     private final List<Frame> received = new ArrayList<>();
 
     RawClient() {
+        this(() -> {});
+    }
+
+    /** Runs {@code onCall} while each call starts. */
+    RawClient(Runnable onCall) {
         var service = ServerServiceDefinition.builder("test")
                 .addMethod(METHOD, (call, headers) -> {
+                    onCall.run();
                     calls.add(new Served(call));
                     return calls.getLast();
                 })
                 .build();
-        server = new ServerConnection(SETTINGS, new ServiceRegistry(List.of(service), null, noTracers(), Context.ROOT));
+        server = new ServerConnection(
+                SETTINGS, new ServiceRegistry(List.of(service), null, new InboundBytes(noTracers()), Context.ROOT));
         channel.freezeTime();
         channel.config().setAllocator(allocator);
         channel.pipeline().addLast(server);

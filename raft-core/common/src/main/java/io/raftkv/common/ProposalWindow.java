@@ -1,22 +1,19 @@
-package io.raftkv.server.kv;
+package io.raftkv.common;
 
-import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.RaftNode;
-import io.raftkv.server.mvcc.KvError;
-import io.raftkv.server.mvcc.KvException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets large proposals wait for earlier ones. A leader refuses every proposal while too much is uncommitted, so a client
- * that sends many large ones would otherwise make the writes of all others fail. The waiting ones are charged to their
- * clients' connections. Proposals of medium size have their own line, so that they do not wait for a bulk load. Thread-safe.
+ * that sends many large ones would otherwise make the writes of all others fail. Proposals of medium size have their own
+ * line, so that they do not wait for a bulk load. Thread-safe.
  */
-final class ProposalWindow {
+public final class ProposalWindow {
 
     /** Smaller proposals never wait. The limit on their number bounds them. */
     static final int MEDIUM_BYTES = 2 << 10;
@@ -27,19 +24,26 @@ final class ProposalWindow {
 
     private final Line medium;
     private final Line large;
+    private final UnaryOperator<Throwable> refusal;
 
-    /** A single proposal may be larger than {@code maxBytes}. Those of medium size get a quarter more. */
-    ProposalWindow(long maxBytes) {
+    /**
+     * A window without proposals.
+     *
+     * @param maxBytes a single proposal may be larger. Those of medium size get a quarter more
+     * @param refusal turns the failure of a proposal into that of those behind it, which were never made
+     */
+    public ProposalWindow(long maxBytes, UnaryOperator<Throwable> refusal) {
+        this.refusal = refusal;
         this.medium = new Line(maxBytes / 4);
         this.large = new Line(maxBytes);
     }
 
     /** Makes a proposal of this size when it is its turn. */
-    <T> CompletableFuture<T> propose(int bytes, Supplier<CompletableFuture<T>> proposal) {
+    public <T> CompletableFuture<T> propose(int bytes, Supplier<CompletableFuture<T>> proposal) {
         return bytes < MEDIUM_BYTES ? proposal.get() : (bytes < LARGE_BYTES ? medium : large).propose(bytes, proposal);
     }
 
-    private static final class Line {
+    private final class Line {
         private final long maxBytes;
         private final Queue<Waiter> waiting = new ArrayDeque<>();
         private long bytesInFlight;
@@ -82,11 +86,7 @@ final class ProposalWindow {
                 admit();
                 return;
             }
-            var cause = RaftNode.causeOf(failure);
-            boolean isAlsoTrueOfThem =
-                    cause instanceof RaftException.NoLeader || cause instanceof RaftException.DiskFull;
-            refused.forEach(waiter -> waiter.turn()
-                    .completeExceptionally(isAlsoTrueOfThem ? cause : new KvException(KvError.TOO_MANY_REQUESTS)));
+            refused.forEach(waiter -> waiter.turn().completeExceptionally(refusal.apply(failure)));
         }
 
         private void admit() {

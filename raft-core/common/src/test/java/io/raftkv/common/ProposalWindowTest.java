@@ -1,4 +1,4 @@
-package io.raftkv.server.kv;
+package io.raftkv.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,8 @@ class ProposalWindowTest {
 
     private static final int LARGE = ProposalWindow.LARGE_BYTES;
 
-    private final ProposalWindow window = new ProposalWindow(2 * LARGE);
+    private final ProposalWindow window =
+            new ProposalWindow(2 * LARGE, failure -> new IllegalStateException("too many requests"));
     private final List<CompletableFuture<String>> proposed = new ArrayList<>();
 
     private CompletableFuture<String> propose(int bytes) {

@@ -1,0 +1,216 @@
+package io.raftkv.raft.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.raftkv.raft.http2.Http2;
+import io.raftkv.raft.node.InMemoryStateMachine;
+import io.raftkv.raft.node.Queryable;
+import io.raftkv.raft.transport.LogRecorder;
+import io.raftkv.raft.transport.PeerChannels;
+import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.raft.transport.TestAuthority;
+import io.raftkv.raft.transport.proto.ClientProto.ClientFailure;
+import io.raftkv.raft.transport.proto.ClientProto.ClientRequest;
+import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
+import io.raftkv.raft.transport.proto.RaftClientsGrpc;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The limit on requests, with a real server on loopback. {@link RaftServerTest} has that on responses. */
+class LimitedCallsTest {
+    private static final long CLUSTER = 7;
+    private static final int MIB = 1 << 20;
+
+    private final String chosenHttp2 = System.getProperty(Http2.PROPERTY, "lean");
+    private final AtomicInteger executed = new AtomicInteger();
+    private final Queue<ClientResponse> responses = new ConcurrentLinkedQueue<>();
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final LogRecorder log = new LogRecorder();
+    private PeerSecurity security = new PeerSecurity.Plaintext();
+    private int port;
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void stop() throws Exception {
+        System.setProperty(Http2.PROPERTY, chosenHttp2);
+        log.close();
+        for (var each : opened.reversed()) {
+            each.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lean, false", "lean, true", "grpc-netty, false"})
+    void requestsBeyondTheLimitOfAClientAreRefusedWithoutEffect(String http2, boolean isSecured) throws IOException {
+        System.setProperty(Http2.PROPERTY, http2);
+        if (isSecured) {
+            security = TestAuthority.create(directory, "authority").issue("all", "ip:127.0.0.1");
+        }
+        var other = start();
+        var calls = unfinishedQueries(connect(), 24, MIB);
+        await().until(() -> refusals() >= 8);
+        assertThat(other.query(ByteBuffer.allocate(MIB)).join().remaining()).isZero();
+
+        calls.forEach(ClientCall::halfClose);
+        await().until(() -> responses.size() == 24);
+
+        assertThat(refusals()).isLessThan(24);
+        assertThat(executed.get() - 1).isEqualTo(24 - refusals());
+        assertThat(log.lines("refusing requests")).isNotEmpty();
+    }
+
+    @Test
+    void clientsThatFillTheLimitForAllDelayOnlyLargeRequestsUntilTheyLeave() throws IOException {
+        var other = start();
+        var stuck = Stream.generate(this::connect).limit(4).toList();
+        for (var channel : stuck) {
+            unfinishedQueries(channel, 1, 16 * MIB - 100);
+        }
+        await().until(() -> {
+            unfinishedQueries(connect(), 1, MIB).getFirst().halfClose();
+            return refusals() > 0;
+        });
+
+        var large = other.query(ByteBuffer.allocate(MIB));
+        assertThat(other.propose(ByteBuffer.allocate(1000)).join().remaining()).isZero();
+        stuck.forEach(ManagedChannel::shutdownNow);
+
+        assertThat(large.join().remaining()).isZero();
+    }
+
+    @Test
+    void numberOfOpenCallsIsLimitedEvenIfTheyAreEmpty() throws IOException {
+        var unused = start();
+
+        unfinishedQueries(connect(), 16_500, 0);
+
+        await().until(() -> refusals() >= 16_500 - 16_384);
+    }
+
+    @Test
+    void bulkLoadWaitsInTheClientAndIsNeverRefused() throws IOException {
+        var client = start();
+
+        Stream.generate(() -> client.propose(ByteBuffer.allocate(MIB)))
+                .limit(80)
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        assertThat(executed).hasValue(80);
+        assertThat(log.lines("refusing requests")).isEmpty();
+    }
+
+    @Test
+    void requestsBehindOneThatIsTooLargeStillSucceed() throws IOException {
+        var client = start();
+
+        var tooLarge = client.propose(ByteBuffer.allocate(17 * MIB));
+        var behind = client.propose(ByteBuffer.allocate(MIB));
+
+        assertThatThrownBy(tooLarge::join).hasCauseInstanceOf(IllegalArgumentException.class);
+        assertThat(behind.join().remaining()).isZero();
+        assertThat(executed).hasValue(1);
+    }
+
+    /** Starts a server, and returns a client when it has a leader. */
+    private RaftClient start() throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = socket.getLocalPort();
+        }
+        var address = "127.0.0.1:" + port;
+        opened.add(RaftServer.builder(CLUSTER, 1, address, directory.resolve("data"))
+                .security(security)
+                .serveClients()
+                .bootstrap(address)
+                .start(new Counted()));
+        var client = new RaftClient(CLUSTER, List.of(address), security, Duration.ofMinutes(2));
+        opened.add(client);
+        var unused = client.members().join();
+        return client;
+    }
+
+    private ManagedChannel connect() {
+        var channel = PeerChannels.open(InetSocketAddress.createUnresolved("127.0.0.1", port), security);
+        opened.add(channel::shutdownNow);
+        return channel;
+    }
+
+    /** A server keeps each question until its call is half-closed. */
+    private List<ClientCall<ClientRequest, ClientResponse>> unfinishedQueries(
+            ManagedChannel channel, int count, int bytes) {
+        var request = ClientRequest.newBuilder()
+                .setClusterId(CLUSTER)
+                .setQuestion(ByteString.copyFrom(new byte[bytes]))
+                .build();
+        var calls = new ArrayList<ClientCall<ClientRequest, ClientResponse>>();
+        for (int i = 0; i < count; i++) {
+            var call = channel.newCall(RaftClientsGrpc.getCallMethod(), CallOptions.DEFAULT);
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onMessage(ClientResponse response) {
+                            responses.add(response);
+                        }
+                    },
+                    new Metadata());
+            call.request(1);
+            call.sendMessage(request);
+            calls.add(call);
+        }
+        return calls;
+    }
+
+    private long refusals() {
+        return responses.stream()
+                .filter(response -> response.getFailure().getKind() == ClientFailure.Kind.OVERLOADED)
+                .count();
+    }
+
+    /** Counts its commands and queries. */
+    private final class Counted implements InMemoryStateMachine.State<ByteBuffer>, Queryable<ByteBuffer> {
+        @Override
+        public ByteBuffer apply(ByteBuffer command) {
+            return query(command);
+        }
+
+        @Override
+        public ByteBuffer query(ByteBuffer question) {
+            executed.incrementAndGet();
+            return ByteBuffer.allocate(0);
+        }
+
+        @Override
+        public void save(DataOutput out) {}
+
+        @Override
+        public void load(DataInput in) {}
+    }
+}
