@@ -18,6 +18,9 @@ public record AuthSettings(TokenSettings tokens, int bcryptCost, CommonNames com
         IGNORED
     }
 
+    /** Longer times overflow in milliseconds. */
+    private static final long MAX_TTL_SECONDS = Long.MAX_VALUE / 1_000;
+
     /** etcd's defaults: simple tokens, a cost of 10, and users only by tokens. */
     public static final AuthSettings DEFAULTS = new AuthSettings(TokenSettings.Simple.DEFAULT, 10, CommonNames.IGNORED);
 
@@ -31,8 +34,12 @@ public record AuthSettings(TokenSettings tokens, int bcryptCost, CommonNames com
             throw new StartRefusedException(
                     "--bcrypt-cost " + bcryptCost + ": must be between " + BCrypt.MIN_COST + " and " + BCrypt.MAX_COST);
         }
-        if (tokens.ttl().toMillis() < 1_000) {
+        long seconds = tokens.ttl().toSeconds();
+        if (seconds < 1) {
             throw new StartRefusedException("--auth-token-ttl, or the ttl in --auth-token: must be at least 1 s");
+        }
+        if (seconds > MAX_TTL_SECONDS) {
+            throw new StartRefusedException("--auth-token-ttl " + seconds + ": must be at most " + MAX_TTL_SECONDS);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.server.config;
 
 import io.raftkv.client.ctl.SimilarWord;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -103,19 +104,25 @@ final class FlagValues {
     }
 
     int intNumber(Flag flag) {
-        try {
-            return Integer.parseInt(text(flag));
-        } catch (NumberFormatException malformed) {
-            throw expected("a whole number", flag, malformed);
-        }
+        return (int) number(flag, Integer.SIZE);
     }
 
     long longNumber(Flag flag) {
+        return number(flag, Long.SIZE);
+    }
+
+    private long number(Flag flag, int bits) {
+        BigInteger number;
         try {
-            return Long.parseLong(text(flag));
+            number = new BigInteger(text(flag));
         } catch (NumberFormatException malformed) {
             throw expected("a whole number", flag, malformed);
         }
+        if (number.bitLength() >= bits) {
+            throw new StartRefusedException(flag.name() + " " + number + ": the number is too "
+                    + (number.signum() < 0 ? "small" : "large") + "; see --help");
+        }
+        return number.longValue();
     }
 
     boolean isOn(Flag flag) {

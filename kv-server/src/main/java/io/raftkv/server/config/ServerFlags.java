@@ -268,10 +268,10 @@ final class ServerFlags {
 
     private ClientConnections clientConnections() {
         // etcd's default is larger than any int, and files with all flags contain it.
-        long maxStreams = Math.min(values.longNumber(MAX_STREAMS), Integer.MAX_VALUE);
+        int maxStreams = Math.clamp(values.longNumber(MAX_STREAMS), Integer.MIN_VALUE, Integer.MAX_VALUE);
         return new ClientConnections(
                 values.intNumber(MAX_CONNECTIONS),
-                Math.toIntExact(Math.max(maxStreams, 0)),
+                maxStreams,
                 values.duration(MIN_PING_INTERVAL),
                 values.duration(PING_INTERVAL),
                 values.duration(PING_TIMEOUT),

@@ -325,6 +325,12 @@ class ServerCommandTest {
             --auth-token=jwt,ttl=5m,ttl=6m                     | --auth-token 'jwt,ttl=5m,ttl=6m': ttl is given twice
             --auth-token=jwt,sign-method=RS256,ttl=x           | --auth-token 'jwt,sign-method=RS256,ttl=x': ttl 'x': expected a duration such as 500ms, 30s or 1h30m
             --max-request-bytes=0                              | --max-request-bytes 0: must be between 1 and 67108864 (64 MiB)
+            --max-request-bytes=3000000000                     | --max-request-bytes 3000000000: the number is too large; see --help
+            --max-txn-ops=-3000000000                          | --max-txn-ops -3000000000: the number is too small; see --help
+            --snapshot-count=9223372036854775808               | --snapshot-count 9223372036854775808: the number is too large; see --help
+            --max-concurrent-streams=-1                        | --max-concurrent-streams -1: must be at least 1
+            --auth-token-ttl=9223372036854775807               | --auth-token-ttl 9223372036854775807: must be at most 9223372036854775
+            --auth-token-ttl=-9223372036854775808              | --auth-token-ttl, or the ttl in --auth-token: must be at least 1 s
             --quota-backend-bytes=2GiB                         | --quota-backend-bytes '2GiB': expected a whole number
             --auto-compaction-retention=soon                   | --auto-compaction-retention 'soon': expected a duration such as 500ms, 30s or 1h30m
             --auto-compaction-retention=5ms                    | --auto-compaction-retention 5ms: must be at least 1s, or 0
