@@ -95,7 +95,7 @@ public final class ReplicatedStore {
                 maxRequestBytes,
                 readers,
                 quota,
-                new ProposalWindow(windowBytes, ReplicatedStore::refusalBehind),
+                new ProposalWindow(windowBytes, Runnable::run, ReplicatedStore::refusalBehind),
                 null,
                 Caller.MEMBER,
                 CompletableFuture.completedFuture(null));
@@ -389,7 +389,7 @@ public final class ReplicatedStore {
                 .thenCompose(result -> answer(result, responseType, room));
     }
 
-    /** Why a proposal is refused that has waited behind a failed one. */
+    /** Without a leader, each window would wait for its own timeout. So one failure refuses all proposals that wait. */
     private static Throwable refusalBehind(Throwable failure) {
         var cause = RaftNode.causeOf(failure);
         boolean isAlsoTrueOfIt = cause instanceof RaftException.NoLeader || cause instanceof RaftException.DiskFull;

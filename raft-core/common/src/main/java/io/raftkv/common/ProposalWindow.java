@@ -4,8 +4,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,15 +25,18 @@ public final class ProposalWindow {
 
     private final Line medium;
     private final Line large;
-    private final UnaryOperator<Throwable> refusal;
+    private final Executor executor;
+    private final Function<Throwable, @Nullable Throwable> refusal;
 
     /**
      * A window without proposals.
      *
      * @param maxBytes a single proposal may be larger. Those of medium size get a quarter more
-     * @param refusal turns the failure of a proposal into that of those behind it, which were never made
+     * @param executor makes the proposals that are not small
+     * @param refusal turns the failure of a proposal into that of all behind it, which were never made; null if they go on
      */
-    public ProposalWindow(long maxBytes, UnaryOperator<Throwable> refusal) {
+    public ProposalWindow(long maxBytes, Executor executor, Function<Throwable, @Nullable Throwable> refusal) {
+        this.executor = executor;
         this.refusal = refusal;
         this.medium = new Line(maxBytes / 4);
         this.large = new Line(maxBytes);
@@ -54,7 +58,7 @@ public final class ProposalWindow {
 
         <T> CompletableFuture<T> propose(int bytes, Supplier<CompletableFuture<T>> proposal) {
             var turn = new CompletableFuture<Void>();
-            var outcome = turn.thenCompose(now -> make(bytes, proposal));
+            var outcome = turn.thenComposeAsync(now -> make(bytes, proposal), executor);
             synchronized (this) {
                 waiting.add(new Waiter(bytes, turn));
             }
@@ -72,21 +76,21 @@ public final class ProposalWindow {
             return made.whenComplete((result, failure) -> finish(bytes, failure));
         }
 
-        /** Without a leader, each window would wait for its own timeout. So one failure refuses all that wait. */
         private void finish(int bytes, @Nullable Throwable failure) {
+            var reason = failure == null ? null : refusal.apply(failure);
             List<Waiter> refused = List.of();
             synchronized (this) {
                 bytesInFlight -= bytes;
-                if (failure != null) {
+                if (reason != null) {
                     refused = List.copyOf(waiting);
                     waiting.clear();
                 }
             }
-            if (failure == null) {
+            if (reason == null) {
                 admit();
-                return;
+            } else {
+                refused.forEach(waiter -> waiter.turn().completeExceptionally(reason));
             }
-            refused.forEach(waiter -> waiter.turn().completeExceptionally(refusal.apply(failure)));
         }
 
         private void admit() {

@@ -13,7 +13,7 @@ class ProposalWindowTest {
     private static final int LARGE = ProposalWindow.LARGE_BYTES;
 
     private final ProposalWindow window =
-            new ProposalWindow(2 * LARGE, failure -> new IllegalStateException("too many requests"));
+            new ProposalWindow(2 * LARGE, Runnable::run, failure -> new IllegalStateException("too many requests"));
     private final List<CompletableFuture<String>> proposed = new ArrayList<>();
 
     private CompletableFuture<String> propose(int bytes) {

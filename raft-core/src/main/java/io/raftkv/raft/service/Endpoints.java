@@ -6,9 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.raftkv.common.ProposalWindow;
 import io.raftkv.raft.node.RaftException;
-import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.transport.Addresses;
 import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.raft.transport.PeerSecurity;
@@ -49,12 +47,6 @@ final class Endpoints {
     private final List<String> given;
     private final long maxPatienceNanos;
 
-    /** Below a server's limit, so that a bulk load waits here in order, instead of being refused and sent again. */
-    private final ProposalWindow window = new ProposalWindow(
-            ClientBudget.BYTES_PER_CONNECTION / 2,
-            failure -> new RaftException.Overloaded("not sent, because an earlier request has failed: "
-                    + RaftNode.causeOf(failure).getMessage()));
-
     // All fields below are guarded by this object's lock.
     private final Map<String, ManagedChannel> channels = new HashMap<>();
     private final Map<String, Long> unreachableAt = new HashMap<>();
@@ -93,16 +85,11 @@ final class Endpoints {
     }
 
     /**
-     * Makes one attempt, a large one after earlier large ones. Virtual threads complete the future.
+     * Makes one attempt. Virtual threads complete the future.
      *
      * @param minPatience how long the server may need, if that is longer than for most requests
      */
     CompletableFuture<ClientResponse> call(ClientRequest.Builder request, Duration minPatience) {
-        int bytes = request.getCommand().size() + request.getQuestion().size();
-        return window.propose(bytes, () -> send(request, minPatience));
-    }
-
-    private CompletableFuture<ClientResponse> send(ClientRequest.Builder request, Duration minPatience) {
         String address;
         ManagedChannel channel;
         long patience;

@@ -17,7 +17,7 @@ import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
  * Limits the memory for the calls of {@link ClientService}. Clients that send much at once, or do not read, would otherwise
  * take all of the network's memory, which the messages to the peers need, too. Thread-safe.
  *
- * <p>A request counts from its first byte until its call ends. Beyond the limit it is refused, and has no effect. A response
+ * <p>A request counts from its first byte until its call has ended and its service is done with it. Beyond the limit it is refused, and has no effect. A response
  * beyond the limit is dropped, which its client treats as a lost one.
  */
 final class LimitedCalls implements ServerInterceptor {
@@ -48,6 +48,7 @@ final class LimitedCalls implements ServerInterceptor {
         return new SimpleForwardingServerCallListener<>(service) {
             @Override
             public void onMessage(Q request) {
+                limited.receiveDecompressed(((MessageLite) request).getSerializedSize());
                 if (!limited.isClosed) {
                     super.onMessage(request);
                 }
@@ -55,8 +56,15 @@ final class LimitedCalls implements ServerInterceptor {
 
             @Override
             public void onHalfClose() {
-                if (!limited.isClosed) {
+                if (limited.isClosed) {
+                    return;
+                }
+                limited.setWorking(true);
+                try {
                     super.onHalfClose();
+                } catch (RuntimeException | Error failed) { // gRPC closes the call, but not through this class
+                    limited.setWorking(false);
+                    throw failed;
                 }
             }
 
@@ -78,8 +86,13 @@ final class LimitedCalls implements ServerInterceptor {
     private final class LimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final ClientBudget.Share request;
         private final ClientBudget.Share response;
+        private long receivedBytes;
         private boolean isDropped;
         private boolean isClosed;
+
+        // Guarded by this object's lock, because the client may leave while another thread responds.
+        private boolean isWorking;
+        private boolean hasEnded;
 
         LimitedCall(ServerCall<Q, A> call) {
             super(call);
@@ -90,10 +103,17 @@ final class LimitedCalls implements ServerInterceptor {
 
         @SuppressWarnings("unchecked") // the service has only one method
         void receive(long bytes) {
+            receivedBytes += bytes;
             if (!isClosed && !request.tryAcquire(bytes)) {
                 sendHeaders(new Metadata());
                 sendMessage((A) REFUSAL);
                 close(Status.OK, new Metadata());
+            }
+        }
+
+        void receiveDecompressed(long bytes) {
+            if (bytes > receivedBytes) {
+                receive(bytes - receivedBytes);
             }
         }
 
@@ -108,13 +128,27 @@ final class LimitedCalls implements ServerInterceptor {
         @Override
         public void close(Status status, Metadata trailers) {
             isClosed = true;
+            setWorking(false);
             super.close(isDropped ? DROPPED : status, trailers);
         }
 
-        /** The response has left, or never will. Any thread may call it. */
-        void end() {
-            request.close();
+        /** The node keeps a request that it works on, even if the client has given up. */
+        synchronized void setWorking(boolean now) {
+            isWorking = now;
+            releaseRequestIfDone();
+        }
+
+        /** The response has left, or never will. */
+        synchronized void end() {
+            hasEnded = true;
             response.close();
+            releaseRequestIfDone();
+        }
+
+        private void releaseRequestIfDone() {
+            if (hasEnded && !isWorking) {
+                request.close();
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.raft.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftkv.common.ProposalWindow;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.node.Queryable;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A client of {@link RaftServer}s that {@linkplain RaftServer.Builder#serveClients serve clients}, for a process that is no
@@ -36,6 +38,10 @@ public final class RaftClient implements AutoCloseable {
     private final Endpoints endpoints;
     private final Duration timeout;
     private final Session session;
+
+    /** Below a server's limit, so that a bulk load waits here, instead of being refused and sent again. */
+    private final ProposalWindow window =
+            new ProposalWindow(ClientBudget.BYTES_PER_CONNECTION / 2, Thread::startVirtualThread, failure -> null);
 
     /** A client without TLS that tries each request for 30 s. */
     public RaftClient(long clusterId, String... addresses) {
@@ -59,9 +65,23 @@ public final class RaftClient implements AutoCloseable {
         this.session = new Session(this::proposeOnce, timeout, Session.Clock.SYSTEM);
     }
 
-    /** Applies a command exactly once, with the contract of {@link Session#propose}. */
+    /** Applies a command exactly once, with the contract of {@link Session#propose(ByteBuffer)}. */
     public CompletableFuture<ByteBuffer> propose(ByteBuffer command) {
-        return session.propose(command);
+        var bytes = command.slice();
+        return inTurn(bytes.remaining(), timeLeft -> session.propose(bytes, timeLeft));
+    }
+
+    /** Lets a large request wait for earlier ones, which counts toward its timeout. */
+    private <T> CompletableFuture<T> inTurn(int bytes, Function<Duration, CompletableFuture<T>> request) {
+        long begin = System.nanoTime();
+        return window.propose(bytes, () -> {
+            var timeLeft = timeout.minusNanos(System.nanoTime() - begin);
+            return timeLeft.isPositive()
+                    ? request.apply(timeLeft)
+                    : CompletableFuture.failedFuture(
+                            new RaftException.Overloaded(
+                                    "not sent, because earlier large requests took all the time; send less at a time, or raise the timeout"));
+        });
     }
 
     /** The session has copied the command, and never changes it. */
@@ -76,8 +96,8 @@ public final class RaftClient implements AutoCloseable {
      * the state arrives as {@code IllegalStateException}.
      */
     public CompletableFuture<ByteBuffer> query(ByteBuffer question) {
-        return read(ClientRequest.newBuilder().setQuestion(ByteString.copyFrom(question.duplicate())))
-                .thenApply(RaftClient::resultOf);
+        var request = ClientRequest.newBuilder().setQuestion(ByteString.copyFrom(question.duplicate()));
+        return inTurn(question.remaining(), timeLeft -> read(request, timeLeft)).thenApply(RaftClient::resultOf);
     }
 
     /** The status of the leader, or else of any server that answers. It needs no majority, and may be outdated. */
@@ -94,7 +114,7 @@ public final class RaftClient implements AutoCloseable {
     }
 
     private CompletableFuture<RaftStatus> status(boolean afterRead) {
-        return read(ClientRequest.newBuilder().setStatusAfterRead(afterRead))
+        return read(ClientRequest.newBuilder().setStatusAfterRead(afterRead), timeout)
                 .thenApply(response -> ClientCodec.decode(response.getStatus()));
     }
 
@@ -110,8 +130,8 @@ public final class RaftClient implements AutoCloseable {
     }
 
     /** A read has no effect, so a lost answer only means that it has timed out. */
-    private CompletableFuture<ClientResponse> read(ClientRequest.Builder request) {
-        return retries()
+    private CompletableFuture<ClientResponse> read(ClientRequest.Builder request, Duration timeLeft) {
+        return retries(timeLeft)
                 .run(() -> endpoints.call(request, Duration.ZERO).exceptionallyCompose(failure -> {
                     Throwable cause = RaftNode.causeOf(failure);
                     return CompletableFuture.failedFuture(
@@ -123,12 +143,12 @@ public final class RaftClient implements AutoCloseable {
 
     /** First finds a server with a leader, because a dead connection would leave the outcome unknown. */
     private CompletableFuture<ClientResponse> administer(ClientRequest.Builder request) {
-        Retries retries = retries();
+        Retries retries = retries(timeout);
         return status(true).thenCompose(status -> retries.run(() -> endpoints.call(request, ADMINISTRATION)));
     }
 
-    private Retries retries() {
-        return new Retries(Session.Clock.SYSTEM, timeout, AfterUnknown.FAIL);
+    private static Retries retries(Duration timeLeft) {
+        return new Retries(Session.Clock.SYSTEM, timeLeft, AfterUnknown.FAIL);
     }
 
     private static ByteBuffer resultOf(ClientResponse response) {

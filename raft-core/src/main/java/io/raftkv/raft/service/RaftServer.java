@@ -81,7 +81,7 @@ public final class RaftServer implements AutoCloseable {
         return new Builder(new Identity(clusterId, id), address, directory);
     }
 
-    /** Applies a command exactly once, with the contract of {@link Session#propose}. */
+    /** Applies a command exactly once, with the contract of {@link Session#propose(ByteBuffer)}. */
     public CompletableFuture<ByteBuffer> propose(ByteBuffer command) {
         return session.propose(command);
     }

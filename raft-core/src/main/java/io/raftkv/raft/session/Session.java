@@ -100,16 +100,22 @@ public final class Session implements AutoCloseable {
      *     failure, such as {@code IllegalArgumentException} for a command that is too large, it has no effect
      */
     public CompletableFuture<ByteBuffer> propose(ByteBuffer command) {
-        return new Proposal(command.slice()).run();
+        return propose(command, timeout);
+    }
+
+    /** Like {@link #propose(ByteBuffer)}, with its own timeout. The first attempt is made in any case. */
+    public CompletableFuture<ByteBuffer> propose(ByteBuffer command, Duration ownTimeout) {
+        return new Proposal(command.slice(), ownTimeout).run();
     }
 
     /** One command, through all its attempts. */
     private final class Proposal {
         private final ByteBuffer command;
-        private final Retries retries = new Retries(clock, timeout, Retries.AfterUnknown.REPEAT);
+        private final Retries retries;
 
-        Proposal(ByteBuffer command) {
+        Proposal(ByteBuffer command, Duration timeout) {
             this.command = command;
+            this.retries = new Retries(clock, timeout, Retries.AfterUnknown.REPEAT);
         }
 
         CompletableFuture<ByteBuffer> run() {

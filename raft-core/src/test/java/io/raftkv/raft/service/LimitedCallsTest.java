@@ -12,6 +12,7 @@ import io.grpc.Metadata;
 import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.Queryable;
+import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.transport.LogRecorder;
 import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.raft.transport.PeerSecurity;
@@ -53,6 +54,8 @@ class LimitedCallsTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final LogRecorder log = new LogRecorder();
     private PeerSecurity security = new PeerSecurity.Plaintext();
+    private CallOptions options = CallOptions.DEFAULT;
+    private volatile CompletableFuture<Void> mayExecute = CompletableFuture.completedFuture(null);
     private int port;
 
     @TempDir
@@ -61,6 +64,7 @@ class LimitedCallsTest {
     @AfterEach
     void stop() throws Exception {
         System.setProperty(Http2.PROPERTY, chosenHttp2);
+        mayExecute.complete(null);
         log.close();
         for (var each : opened.reversed()) {
             each.close();
@@ -88,7 +92,7 @@ class LimitedCallsTest {
     }
 
     @Test
-    void clientsThatFillTheLimitForAllDelayOnlyLargeRequestsUntilTheyLeave() throws IOException {
+    void clientsThatFillTheLimitForAllBlockOnlyLargeRequestsUntilTheyLeave() throws IOException {
         var other = start();
         var stuck = Stream.generate(this::connect).limit(4).toList();
         for (var channel : stuck) {
@@ -99,11 +103,50 @@ class LimitedCallsTest {
             return refusals() > 0;
         });
 
-        var large = other.query(ByteBuffer.allocate(MIB));
         assertThat(other.propose(ByteBuffer.allocate(1000)).join().remaining()).isZero();
         stuck.forEach(ManagedChannel::shutdownNow);
 
-        assertThat(large.join().remaining()).isZero();
+        assertThat(other.query(ByteBuffer.allocate(MIB)).join().remaining()).isZero();
+    }
+
+    @Test
+    void compressedRequestsCountWithTheirFullSize() throws IOException {
+        var unused = start();
+        options = options.withCompression("gzip");
+
+        unfinishedQueries(connect(), 24, MIB);
+
+        await().until(() -> refusals() >= 8);
+    }
+
+    @Test
+    void requestCountsWhileTheNodeHasItEvenIfItsClientHasGivenUp() throws IOException {
+        var unused = start();
+        var channel = connect();
+        mayExecute = new CompletableFuture<>();
+        var abandoned = unfinishedQueries(channel, 1, 16 * MIB - 100).getFirst();
+        abandoned.halfClose();
+        await().until(() -> executed.get() == 1);
+        abandoned.cancel("given up", null);
+
+        unfinishedQueries(channel, 1, MIB);
+        await().until(() -> refusals() == 1);
+
+        mayExecute.complete(null);
+        await().until(() -> {
+            unfinishedQueries(channel, 1, MIB).getFirst().halfClose();
+            return executed.get() > 1;
+        });
+    }
+
+    @Test
+    void requestWhoseTimeIsUpBeforeItsTurnIsNeverSent() throws IOException {
+        var unused = start();
+        try (var hasty = new RaftClient(CLUSTER, List.of("127.0.0.1:" + port), security, Duration.ofNanos(1))) {
+            assertThatThrownBy(hasty.propose(ByteBuffer.allocate(MIB))::join)
+                    .hasCauseInstanceOf(RaftException.Overloaded.class)
+                    .hasMessageContaining("not sent");
+        }
     }
 
     @Test
@@ -172,7 +215,7 @@ class LimitedCallsTest {
                 .build();
         var calls = new ArrayList<ClientCall<ClientRequest, ClientResponse>>();
         for (int i = 0; i < count; i++) {
-            var call = channel.newCall(RaftClientsGrpc.getCallMethod(), CallOptions.DEFAULT);
+            var call = channel.newCall(RaftClientsGrpc.getCallMethod(), options);
             call.start(
                     new ClientCall.Listener<>() {
                         @Override
@@ -204,6 +247,7 @@ class LimitedCallsTest {
         @Override
         public ByteBuffer query(ByteBuffer question) {
             executed.incrementAndGet();
+            mayExecute.join();
             return ByteBuffer.allocate(0);
         }
 
