@@ -15,6 +15,7 @@ import io.raftkv.client.proto.etcdserverpb.LeaseKeepAliveResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,23 @@ class LeaseTest {
         assertThat(lease.lossReason()).isEqualTo("its lease could not be renewed in time");
     }
 
+    @Test
+    void ttlIsRoundedUpWithoutOverflow() throws IOException {
+        connect(Status.UNAVAILABLE);
+
+        assertThat(client.leases().grant(Duration.ofMillis(1001)).ttl()).hasSeconds(2);
+        assertThat(client.leases().grant(Duration.ofSeconds(2)).ttl()).hasSeconds(2);
+        assertThat(client.leases().grant(ChronoUnit.FOREVER.getDuration()).ttl().toSeconds())
+                .isEqualTo(Long.MAX_VALUE);
+    }
+
     private Lease leaseWhoseRenewalsFailWith(Status failure) throws IOException {
+        connect(failure);
+        return client.lease(Duration.ofSeconds(1));
+    }
+
+    /** To a server that grants every TTL, and ends each renewal with this status. */
+    private void connect(Status failure) throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(new LeaseGrpc.LeaseImplBase() {
                     @Override
@@ -82,6 +99,5 @@ class LeaseTest {
                 .start();
         var endpoint = new Endpoint("127.0.0.1", server.getPort());
         client = new KvClient(KvClientConfig.of(List.of(endpoint)).requestTimeout(Duration.ofMinutes(1)));
-        return client.lease(Duration.ofSeconds(1));
     }
 }

@@ -35,7 +35,9 @@ public final class BadUsage {
 
     private static String withPlainWords(String message) {
         return UNKNOWN_CHOICE
-                .matcher(message.replaceFirst("is not an? (int|long)$", "is not a whole number"))
+                .matcher(message.replaceFirst("('\\+?\\d+') is not an? (int|long)$", "$1 is too large")
+                        .replaceFirst("('-\\d+') is not an? (int|long)$", "$1 is too small")
+                        .replaceFirst("is not an? (int|long)$", "is not a whole number"))
                 .replaceFirst(choice -> Matcher.quoteReplacement(
                         choice.group(2) + " is none of " + choice.group(1).toLowerCase(Locale.ROOT)));
     }

@@ -75,7 +75,10 @@ final class NewMemberFlags {
      * @param command is blamed for invalid flags, and receives the progress
      */
     Restore restoreOf(Path source, Restore.DigestPolicy digestPolicy, CommandLine command) {
-        if (addedRevisions < 0 || addedRevisions > Revision.MAX_MAIN || addedRevisions > 0 != markCompacted) {
+        if (addedRevisions > Revision.MAX_MAIN) {
+            throw new ParameterException(command, "--bump-revision must be at most " + Revision.MAX_MAIN);
+        }
+        if (addedRevisions < 0 || addedRevisions > 0 != markCompacted) {
             throw new ParameterException(
                     command, "--bump-revision, with a positive number, and --mark-compacted need each other");
         }

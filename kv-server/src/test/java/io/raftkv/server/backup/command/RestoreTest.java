@@ -112,6 +112,9 @@ class RestoreTest {
         assertThat(kvutl("snapshot", "restore", file, "--data-dir", restored(), raise[0]))
                 .isEqualTo(USAGE);
         assertThat(error()).contains("--mark-compacted need each other");
+        assertThat(kvutl("snapshot", "restore", file, "--bump-revision=" + Long.MAX_VALUE, raise[1]))
+                .isEqualTo(USAGE);
+        assertThat(error()).contains("--bump-revision must be at most");
         assertThat(kvutl("snapshot", "restore", file, "--data-dir", restored(), raise[0], raise[1]))
                 .isZero();
 
