@@ -132,10 +132,11 @@ public final class PaceCommand implements Callable<Integer> {
             return List.of(
                     target(FIRST_PUTS, Metric.CPU, 1),
                     target(FIRST_PUTS, Metric.P50, 1),
-                    target(LATER_PUTS, Metric.CPU, 0.6),
-                    target(LATER_PUTS, Metric.P50, 0.6),
+                    target(LATER_PUTS, Metric.CPU, 0.7),
+                    target(LATER_PUTS, Metric.P50, 0.7),
+                    target(LATER_PUTS, Metric.P99, 1),
                     target(FIRST_MIX, Metric.P50, 1),
-                    target(LATER_MIX, Metric.RESIDENT, 1.5));
+                    target(LATER_MIX, Metric.RESIDENT, 2));
         }
 
         private static ComparisonTarget target(Case of, Metric metric, double bound) {

@@ -43,7 +43,8 @@ public final class PathCommand implements Callable<Integer> {
     private enum Request {
         PUT(Requests::put),
         TXN(Requests::transaction),
-        GET(Requests::get);
+        GET(Requests::get),
+        PUT_AS_USER(Requests::put);
 
         @SuppressWarnings("ImmutableEnumChecker") // a method without state
         private final Function<Requests, CompletableFuture<?>> send;
@@ -119,11 +120,14 @@ public final class PathCommand implements Callable<Integer> {
             int leader = leaderOf(servers);
             int asked = isAtLeader ? leader : (leader + 1) % servers.endpoints().size();
             try (var requests = new Requests(List.of(servers.endpoints().get(asked)))) {
+                if (request == Request.PUT_AS_USER) {
+                    requests.logIn();
+                }
                 var before = JvmCounts.of(servers.pid(asked));
                 long sent = send(request, requests, LOAD);
                 var done = JvmCounts.of(servers.pid(asked)).since(before);
                 double calls = systemCalls(servers.pid(asked), request, requests);
-                if (leaderOf(servers) != leader) {
+                if (leaderOf(servers, request == Request.PUT_AS_USER) != leader) {
                     throw new IOException("the leader has changed during the count; try again on a quiet machine");
                 }
                 String name = kind + "." + role;
@@ -179,7 +183,12 @@ public final class PathCommand implements Callable<Integer> {
     }
 
     private static int leaderOf(ComparedServers servers) throws IOException {
-        try (var client = new KvClient(KvClientConfig.of(servers.endpoints().toArray(String[]::new)))) {
+        return leaderOf(servers, /* hasUsers= */ false);
+    }
+
+    private static int leaderOf(ComparedServers servers, boolean hasUsers) throws IOException {
+        var config = KvClientConfig.of(servers.endpoints().toArray(String[]::new));
+        try (var client = new KvClient(hasUsers ? config.credentials("root", Requests.PASSWORD) : config)) {
             for (int i = 0; i < client.endpoints().size(); i++) {
                 if (client.status(client.endpoints().get(i)).isLeader()) {
                     return i;

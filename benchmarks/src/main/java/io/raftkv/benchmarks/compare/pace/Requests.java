@@ -2,9 +2,19 @@ package io.raftkv.benchmarks.compare.pace;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.benchmarks.load.ClosedLoop;
+import io.raftkv.client.proto.authpb.Permission;
+import io.raftkv.client.proto.etcdserverpb.AuthEnableRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthGrpc;
+import io.raftkv.client.proto.etcdserverpb.AuthRoleAddRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthUserAddRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import io.raftkv.client.proto.etcdserverpb.AuthenticateRequest;
 import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.LeaseGrantRequest;
@@ -32,6 +42,9 @@ final class Requests implements AutoCloseable {
     /** The end of the range of all keys, which begins with {@code ClosedLoop.key(0)}. */
     static final ByteString AFTER_ALL_KEYS = ClosedLoop.key(KEYS);
 
+    private static final String USER = "pods";
+    static final String PASSWORD = "benchmark";
+
     private static final int PUT_BYTES = 1_000;
     private static final int OBJECT_BYTES = 2_000;
     private static final int LIST_LIMIT = 50;
@@ -40,6 +53,7 @@ final class Requests implements AutoCloseable {
     private final List<ManagedChannel> channels;
     private final SplittableRandom random = new SplittableRandom(1);
     private final AtomicLongArray modRevisions = new AtomicLongArray(KEYS);
+    private final Metadata headers = new Metadata();
     private volatile long lease;
     private int sent;
 
@@ -49,8 +63,38 @@ final class Requests implements AutoCloseable {
                         .usePlaintext()
                         .directExecutor()
                         .disableRetry()
+                        .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                         .build())
                 .toList();
+    }
+
+    /** Enables authentication, and makes all further requests as {@link #USER}, whose role may write all keys. */
+    void logIn() {
+        var auth = AuthGrpc.newBlockingStub(channels.getFirst());
+        for (var name : List.of("root", USER)) {
+            auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName(name)
+                    .setPassword(PASSWORD)
+                    .build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser(name)
+                    .setRole(name)
+                    .build());
+        }
+        auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                .setName(USER)
+                .setPerm(Permission.newBuilder()
+                        .setPermType(Permission.Type.READWRITE)
+                        .setKey(ClosedLoop.key(0))
+                        .setRangeEnd(AFTER_ALL_KEYS))
+                .build());
+        auth.authEnable(AuthEnableRequest.getDefaultInstance());
+        var login = auth.authenticate(AuthenticateRequest.newBuilder()
+                .setName(USER)
+                .setPassword(PASSWORD)
+                .build());
+        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), login.getToken());
     }
 
     /** Puts 1 kB. */
