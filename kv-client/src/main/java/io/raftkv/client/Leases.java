@@ -38,7 +38,7 @@ public final class Leases {
 
     /** Like {@link #grant}, without blocking. */
     public CompletableFuture<LeaseGrantResult> grantAsync(Duration ttl) {
-        long seconds = ttl.toSeconds() + (ttl.getNano() > 0 && ttl.toSeconds() < Long.MAX_VALUE ? 1 : 0);
+        long seconds = ttl.toSeconds() + (ttl.toNanosPart() > 0 && ttl.toSeconds() < Long.MAX_VALUE ? 1 : 0);
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
         return sender.send(LeaseGrpc.getLeaseGrantMethod(), request, RequestKind.REPEATABLE_WRITE)
                 .thenApply(ResponseMessages::of);
