@@ -9,8 +9,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.raftkv.raft.http2.InboundBytes;
 import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.transport.InboundBytes;
 import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
 
 /**

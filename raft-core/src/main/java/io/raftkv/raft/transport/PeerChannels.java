@@ -20,7 +20,6 @@ import io.raftkv.common.Internal;
 import io.raftkv.raft.http2.CallReset;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
-import io.raftkv.raft.http2.InboundBytes;
 import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,16 +1,18 @@
-package io.raftkv.raft.http2;
+package io.raftkv.raft.transport;
 
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.raftkv.common.Internal;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a service see the bytes of its call as they arrive, with either {@link Http2}. gRPC itself shows a request only when
+ * Lets a service on a peer port see the bytes of its call as they arrive. gRPC itself shows a request only when
  * it has buffered all of it.
  */
+@Internal
 public final class InboundBytes extends ServerStreamTracer.Factory {
 
     private static final Context.Key<@Nullable Tracer> CALL = Context.key("inbound bytes");
