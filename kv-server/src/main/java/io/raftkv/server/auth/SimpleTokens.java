@@ -74,7 +74,8 @@ final class SimpleTokens implements Tokens {
         var used = inUse.get(token);
         var caller = used != null && used.key().equals(key) ? used.caller() : check(token, key);
         if (caller != null) {
-            inUse.put(token, new Used(caller, key), clock.millis() + Math.min(ttl.toMillis(), Long.MAX_VALUE / 2));
+            long ttlMillis = Math.min(ttl.toMillis(), Long.MAX_VALUE / 2); // or the sum would overflow
+            inUse.put(token, new Used(caller, key), clock.millis() + ttlMillis);
         }
         return caller;
     }

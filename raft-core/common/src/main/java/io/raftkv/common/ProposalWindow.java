@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProposalWindow {
 
-    /** Smaller proposals never wait. The limit on their number bounds them. */
+    /** Smaller proposals never wait. A server limits their number. */
     static final int MEDIUM_BYTES = 2 << 10;
 
     static final int LARGE_BYTES = 64 << 10;

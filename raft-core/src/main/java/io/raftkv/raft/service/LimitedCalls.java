@@ -17,8 +17,8 @@ import io.raftkv.raft.transport.proto.ClientProto.ClientResponse;
  * Limits the memory for the calls of {@link ClientService}. Clients that send much at once, or do not read, would otherwise
  * take all of the network's memory, which the messages to the peers need, too. Thread-safe.
  *
- * <p>A request counts from its first byte until its call has ended and its service is done with it. Beyond the limit it is refused, and has no effect. A response
- * beyond the limit is dropped, which its client treats as a lost one.
+ * <p>A request counts from its first byte until its call has ended and its service is done with it. Beyond the limit it is
+ * refused, and has no effect. A response beyond the limit is dropped, which its client treats as a lost one.
  */
 final class LimitedCalls implements ServerInterceptor {
 
@@ -111,6 +111,7 @@ final class LimitedCalls implements ServerInterceptor {
             }
         }
 
+        /** A compressed request takes more memory than its bytes on the wire. */
         void receiveDecompressed(long bytes) {
             if (bytes > receivedBytes) {
                 receive(bytes - receivedBytes);

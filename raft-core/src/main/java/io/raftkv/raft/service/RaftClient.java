@@ -65,7 +65,10 @@ public final class RaftClient implements AutoCloseable {
         this.session = new Session(this::proposeOnce, timeout, Session.Clock.SYSTEM);
     }
 
-    /** Applies a command exactly once, with the contract of {@link Session#propose(ByteBuffer)}. */
+    /**
+     * Applies a command exactly once, with the contract of {@link Session#propose(ByteBuffer)}. A large command is copied only
+     * when its turn comes, so the caller must not use its buffer again.
+     */
     public CompletableFuture<ByteBuffer> propose(ByteBuffer command) {
         var bytes = command.slice();
         return inTurn(bytes.remaining(), timeLeft -> session.propose(bytes, timeLeft));

@@ -5,12 +5,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.raftkv.common.Internal;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a service on a peer port see the bytes of its call as they arrive. gRPC itself shows a request only when
- * it has buffered all of it.
+ * Lets a service on a peer port see the bytes of its call as they arrive. gRPC itself shows a request only when it
+ * has buffered all of it.
  */
 @Internal
 public final class InboundBytes extends ServerStreamTracer.Factory {
@@ -25,16 +26,13 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
     }
 
     /**
-     * Observes the call that is starting on this thread. It has no effect without these tracers.
+     * Observes the call that is starting on this thread. Fails without these tracers, so that no limit is silently off.
      *
      * @param observer gets the size of each part, on the connection's thread, before its message is delivered. It may
      *     close the call
      */
     public static void observeCurrentCall(LongConsumer observer) {
-        var call = CALL.get();
-        if (call != null) {
-            call.observer = observer;
-        }
+        Objects.requireNonNull(CALL.get(), "the call has not come through a peer port").observer = observer;
     }
 
     @Override
