@@ -14,7 +14,11 @@ public final class LoggedLines implements AutoCloseable {
     private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
 
     public LoggedLines(Class<?> source) {
-        logger = (Logger) LoggerFactory.getLogger(source);
+        this(source.getName());
+    }
+
+    private LoggedLines(String name) {
+        logger = (Logger) LoggerFactory.getLogger(name);
         formerLevel = logger.getLevel();
         appender.start();
         logger.addAppender(appender);
@@ -22,7 +26,12 @@ public final class LoggedLines implements AutoCloseable {
 
     /** Also records the lines of this level, which the tests may have switched off. */
     public LoggedLines(Class<?> source, Level level) {
-        this(source);
+        this(source.getName(), level);
+    }
+
+    /** The same for a logger that is not named after a public class. */
+    public LoggedLines(String name, Level level) {
+        this(name);
         logger.setLevel(level);
     }
 

@@ -25,7 +25,7 @@ final class FirstCalls {
     private static final ByteString LARGE = ByteString.copyFrom(new byte[100_000]);
 
     /** On a busy machine, a call can time out or meet an election. */
-    private static final int ATTEMPTS = 10;
+    static final int ATTEMPTS = 10;
 
     private FirstCalls() {}
 

@@ -1,13 +1,9 @@
 package io.raftkv.server.training;
 
-import com.google.protobuf.ByteString;
-import io.raftkv.client.Compare;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
-import io.raftkv.client.Put;
-import io.raftkv.client.Txn;
-import io.raftkv.client.Watch;
+import io.raftkv.client.MemberStatus;
 import io.raftkv.server.config.LogOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,29 +13,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 /** The process that puts a server under load for a {@link TrainingRun}: the other servers of its cluster, and clients. */
 final class TrainingPeers {
 
     private static final int CLIENTS = 48;
-    private static final int REQUESTS_PER_CLIENT = 8;
-    private static final int KEYS_PER_CLIENT = 100;
-    private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
-    private final long end;
-    private final LongAdder answered = new LongAdder();
-    private final CountDownLatch open = new CountDownLatch(CLIENTS * REQUESTS_PER_CLIENT);
-
-    private TrainingPeers(Duration load) {
-        this.end = System.nanoTime() + load.toNanos();
-    }
+    private TrainingPeers() {}
 
     /**
-     * Starts the process. It ends with exit status 0 after the load, if requests were answered, and at the latest with this
+     * Starts the process. It ends with exit status 0 after the load, if the calls after it have succeeded, and at the latest with this
      * process.
      *
      * @param urls the peer URLs of all servers, and then their client URLs; the first server is not started
@@ -92,45 +76,42 @@ final class TrainingPeers {
                 .mapToObj(i -> new KvClient(
                         KvClientConfig.of(urls.get(servers + i % servers).substring("http://".length()))))
                 .toList();
-        System.exit(new TrainingPeers(load).serve(clients) && FirstCalls.make(clients.getFirst()) ? 0 : 1);
+        // An election would decide by chance whether the JVM gets to see a leader's code or a follower's.
+        for (int leader : List.of(1, 0)) {
+            if (!makeLeader(leader, clients.subList(0, servers))) {
+                System.exit(1);
+            }
+            TrainingLoad.run(clients, "client/" + leader + "/", load.dividedBy(2));
+        }
+        System.exit(FirstCalls.make(clients.getFirst()) ? 0 : 1);
     }
 
-    /** Returns whether requests were answered. */
-    private boolean serve(List<KvClient> clients) {
-        for (int i = 0; i < CLIENTS; i++) {
-            var client = clients.get(i);
-            var prefix = "client" + i + "/";
-            client.watch(Watch.of(prefix + 0));
-            for (int j = 0; j < REQUESTS_PER_CLIENT; j++) {
-                request(client, prefix, j);
+    /**
+     * Transfers the leadership, and returns whether that has succeeded.
+     *
+     * @param clients one for each server, in their order
+     */
+    private static boolean makeLeader(int server, List<KvClient> clients) {
+        for (int attempt = 1; attempt <= FirstCalls.ATTEMPTS; attempt++) {
+            try {
+                long wanted = status(clients.get(server)).header().memberId();
+                for (var client : clients) {
+                    client.get(Get.of("any")); // waits until its server knows a leader
+                    var status = status(client);
+                    if (status.leader() == status.header().memberId()) {
+                        client.moveLeader(client.endpoints().getFirst(), wanted);
+                        return true;
+                    }
+                }
+            } catch (RuntimeException failed) {
+                System.err.println(
+                        "a leadership transfer of the training run failed in attempt " + attempt + ": " + failed);
             }
         }
-        try {
-            open.await();
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
-        return answered.sum() > 0;
+        return false;
     }
 
-    /** One request after the other, whether they succeed or not. */
-    private void request(KvClient client, String prefix, int number) {
-        if (System.nanoTime() - end > 0 && answered.sum() > 0) {
-            open.countDown();
-            return;
-        }
-        var key = ByteString.copyFromUtf8(prefix + number % KEYS_PER_CLIENT);
-        CompletionStage<?> response = switch (number % 10) {
-            case 0, 1 -> client.getAsync(Get.of(key));
-            case 2 -> client.getAsync(Get.of(key).consistency(Get.Consistency.SERIALIZABLE));
-            case 3 -> client.txnAsync(Txn.when(Compare.exists(key)).then(Put.of(key, VALUE)));
-            default -> client.putAsync(Put.of(key, VALUE));
-        };
-        response.whenComplete((result, failure) -> {
-            if (failure == null) {
-                answered.increment();
-            }
-            request(client, prefix, number + 1);
-        });
+    private static MemberStatus status(KvClient client) {
+        return client.status(client.endpoints().getFirst());
     }
 }

@@ -19,16 +19,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The run that the JVM observes to create its archive for later starts: one of three servers under load, then its
- * {@link FirstCalls}, and then a server with TLS. From the load, a JVM 25 or later learns how a busy server uses its methods, so that it compiles
- * them sooner and better when the next servers start.
+ * The run that the JVM observes to create its archive for later starts: one of three servers under load,
+ * first as a follower and then as the leader, then its {@link FirstCalls}, and then a server with TLS. From the load, a
+ * JVM 25 or later learns how a busy server uses its methods, so that it compiles them sooner and better when the next
+ * servers start.
  *
  * <p>The other two servers and the clients run in a {@linkplain TrainingPeers second process}, because the JVM
  * would otherwise learn how all of them together use their methods, which makes slower code. TLS comes last for the
  * same reason.
  *
  * @param directory an existing directory for the data
- * @param load how long the server is under load, but at least until it has answered; if zero, there is none
+ * @param load how long the server is under load, but at least until it has answered each kind of request; if zero, there is none
  */
 public record TrainingRun(Path directory, Duration load) {
 
