@@ -7,8 +7,8 @@ public sealed interface ForwardedReadResponse extends Message {
     long readId();
 
     /**
-     * The sender was still the leader after it had received the request, and {@code readIndex} was its commit index
-     * then.
+     * No later leader existed when the request was sent, and {@code readIndex} was the sender's commit index after it
+     * had received the request.
      *
      * @param from the leader
      * @param to the follower that asked

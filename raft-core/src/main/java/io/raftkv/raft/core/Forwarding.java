@@ -86,7 +86,7 @@ final class Forwarding {
         }
     }
 
-    /** Valid however late it arrives, because the leader confirmed its leadership after the read had begun to wait. */
+    /** Valid however late it arrives, because a majority was in the leader's term after the read had begun to wait. */
     static void onReadResponse(ForwardedReadResponse response, Raft raft) {
         switch (response) {
             case ForwardedReadResponse.Granted granted ->

@@ -39,14 +39,28 @@ final class ReadRounds {
         return lease;
     }
 
-    /** A read waits for the next round, unless the lease makes that unnecessary (D 6.4.1). */
+    /** A read waits for the next round, unless the lease (D 6.4.1) or the server that asks makes that unnecessary. */
     void requested(ForwardedRead read, Leader leader, Raft raft) {
         if (lease.isInForce(raft.now()) && leader.hasCommittedInItsTerm(raft)) {
             raft.fired(Rule.LEASE_READ);
             Forwarding.grant(read, raft.log().commitIndex(), raft);
+        } else if (isConfirmedBySender(read, raft) && leader.hasCommittedInItsTerm(raft)) {
+            raft.fired(Rule.SENDER_CONFIRMS_READ);
+            Forwarding.grant(read, raft.log().commitIndex(), raft);
         } else {
             waiting.add(read);
         }
+    }
+
+    /**
+     * Whether this leader and the follower that asks are a majority, as among three voters. D 6.4 would still start a
+     * round. But a round only shows that a majority was in this term after the read had begun, so that no later leader
+     * existed before it. The request shows the same, however late it arrives: it has this term, and the follower sent
+     * it after the read had begun.
+     */
+    private static boolean isConfirmedBySender(ForwardedRead read, Raft raft) {
+        return read.from() != raft.self()
+                && raft.configuration().isMajority(server -> server == raft.self() || server == read.from());
     }
 
     /** If reads rely on a lease, starts a round that serves no read and only renews the lease. */

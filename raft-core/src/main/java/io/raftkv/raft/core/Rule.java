@@ -73,6 +73,10 @@ public enum Rule {
             "D 6.4, ReadIndex",
             "ReadRounds.confirm",
             "leadership confirmed: serve the reads from the commit index noted before"),
+    SENDER_CONFIRMS_READ(
+            "D 6.4, shortened",
+            "ReadRounds.requested",
+            "the follower that asks is in this term, and the two are a majority: serve the read at once"),
     LEASE_READ("D 6.4.1", "ReadRounds.requested", "the lease is valid: serve the read at once"),
 
     // Snapshots.

@@ -126,6 +126,56 @@ class ReadIndexTest {
     }
 
     @Test
+    void followerThatIsAMajorityWithTheLeaderNeedsNoRound() {
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        leader.propose();
+        assertThat(Solo.sent(leader.receive(new ForwardedRead(2, 1, 1, 7))))
+                .containsExactly(new ForwardedReadResponse.Granted(1, 2, 1, 7, 1));
+    }
+
+    @Safety
+    @Test
+    void followerAmongFourOrMoreVotersNeedsARound() {
+        for (int voters : List.of(4, 5)) {
+            Solo leader = Solo.leader(voters, config -> config);
+            leader.commitAll();
+            leader.acknowledge(3, 1);
+            assertAsksForConfirmation(leader.receive(new ForwardedRead(2, 1, 1, 7)));
+        }
+    }
+
+    @Safety
+    @Test
+    void serverWithoutAVoteConfirmsNoRead() {
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        leader.change(new MembershipChange.Step.AddLearner(4, ""));
+        assertAsksForConfirmation(leader.receive(new ForwardedRead(4, 1, 1, 7)));
+    }
+
+    @Safety
+    @Test
+    void followerConfirmsNoReadOfALeaderThatHasNotCommittedInItsTerm() { // readindex-before-own-commit
+        Solo leader = Solo.leader(1);
+        assertThat(Solo.sent(leader.receive(new ForwardedRead(2, 1, 2, 7))))
+                .doesNotHaveAnyElementsOfTypes(ForwardedReadResponse.class);
+    }
+
+    @Safety
+    @Test
+    void requestFromAnEarlierTermConfirmsNoRead() {
+        Solo leader = Solo.leader(1);
+        leader.commitAll();
+        assertThat(Solo.sent(leader.receive(new ForwardedRead(2, 1, 1, 7))))
+                .containsExactly(new ForwardedReadResponse.Refused(1, 2, 2, 7));
+    }
+
+    private static void assertAsksForConfirmation(Effects effects) {
+        assertThat(Solo.sent(effects)).isNotEmpty().hasOnlyElementsOfType(AppendEntries.class);
+    }
+
+    @Test
     void followerThatAsksAServerThatLeadsNoMoreIsToldSo() { // readindex-dropped-silently
         var cluster = Cluster.of(3);
         cluster.elect(1);

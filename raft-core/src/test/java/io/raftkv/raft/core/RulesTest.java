@@ -137,6 +137,7 @@ class RulesTest {
                 solo.give(new Input.ReadRequested(1));
                 yield solo.receive(new AppendEntriesResponse.Accepted(2, 1, 1, 1, 1));
             }
+            case SENDER_CONFIRMS_READ -> leaderThatHasCommitted().receive(new ForwardedRead(2, 1, 1, 7));
             case LEASE_READ -> {
                 Solo solo = Solo.leader(3, config -> config.withReadPolicy(new ReadPolicy.Lease(0)));
                 solo.acknowledge(1, 1);
