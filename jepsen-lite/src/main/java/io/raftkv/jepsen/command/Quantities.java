@@ -23,7 +23,10 @@ final class Quantities {
                 default -> Duration.ZERO;
             };
             // A longer time would overflow a deadline in nanoseconds.
-            if (duration.isPositive() && duration.compareTo(Duration.ofDays(365)) < 0) {
+            if (duration.compareTo(Duration.ofDays(365)) >= 0) {
+                throw new TypeConversionException("\"" + text + "\" is too long; a time must be less than a year");
+            }
+            if (duration.isPositive()) {
                 return duration;
             }
         }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param workload what clients do: a name of {@link Workloads}, or of a workload for programs
  * @param nemesis the faults: names of {@link Nemeses} joined by {@code +}, or {@code none}
  * @param nodes the number of servers at the start, 1 to 9; of programs up to 100
- * @param clients the number of clients, each with one operation in progress, at least 1
+ * @param clients the number of clients, each with one operation in progress, 1 to 1,000,000; of programs up to 1,000
  * @param rate how many operations all clients together begin in a second, at least 1
  * @param time how long clients work and faults happen
  * @param seed determines all random choices
@@ -46,6 +46,7 @@ public record TestSpec(
 
     private static final int MAX_NODES = 9;
     private static final int MAX_PROGRAMS = 100;
+    private static final int MAX_CLIENTS = 1_000_000;
     private static final int MAX_CLIENTS_OF_PROGRAMS = 1_000;
     private static final int MAX_RATE_OF_PROGRAMS = 100_000;
 
@@ -92,6 +93,7 @@ public record TestSpec(
         int maxNodes = program == null ? MAX_NODES : MAX_PROGRAMS;
         require(nodes >= 1 && nodes <= maxNodes, "nodes", nodes, "1 to " + maxNodes);
         require(clients >= 1, "clients", clients, "at least 1");
+        require(clients <= MAX_CLIENTS, "clients", clients, "at most " + MAX_CLIENTS);
         require(rate >= 1, "rate", rate, "at least 1");
         require(time.isPositive(), "time", time, "above 0");
     }

@@ -25,6 +25,9 @@ final class SimulatedClient<A extends Invocation> {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
+    /** No simulated server answers this often, and each attempt to begin an operation costs real time. */
+    private static final double MAX_RATE = 100_000;
+
     private final int client;
     private final ClientProcess process;
     private final Behaviour<A> behaviour;
@@ -82,7 +85,7 @@ final class SimulatedClient<A extends Invocation> {
      * Performs one operation after the other until {@code endNanos}, {@code rate} in a second or as many as possible.
      */
     void keepAsking(LongSupplier endNanos, double rate, Operations operations) {
-        long pause = (long) (pauses.nextDouble() * 2 * NANOS_PER_SECOND / rate);
+        long pause = (long) (pauses.nextDouble() * 2 * NANOS_PER_SECOND / Math.min(rate, MAX_RATE));
         simulation.schedule(pause, () -> {
             if (simulation.now() >= endNanos.getAsLong()) {
                 return;

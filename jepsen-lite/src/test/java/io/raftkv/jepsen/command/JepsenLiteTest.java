@@ -110,6 +110,18 @@ class JepsenLiteTest {
     }
 
     @Test
+    void moreThanAMillionClientsAreRefused() {
+        assertThat(run("run", "--clients=400000n")).isEqualTo(2);
+        assertThat(text(err)).contains("clients is 1200000, but must be at most 1000000");
+    }
+
+    @Test
+    void simulationEndsWhateverTheRate() {
+        assertThat(run("run", "--rate=" + Integer.MAX_VALUE, "--clients=1", "--time=3s"))
+                .isZero();
+    }
+
+    @Test
     void badClientsAreListedAndRefusedInOneLineWhereTheyAreImpossible() {
         assertThat(run("list")).isZero();
         assertThat(text(out)).contains("slow-clients", "suspended-clients", "greedy-clients");
@@ -376,6 +388,10 @@ class JepsenLiteTest {
         assertThat(run("check", "--format=edn", "--model=register", "--time-limit=5x", file.toString()))
                 .isEqualTo(2);
         assertThat(text(err)).contains("is not a time above 0");
+
+        assertThat(run("check", "--format=edn", "--model=register", "--time-limit=9000h", file.toString()))
+                .isEqualTo(2);
+        assertThat(text(err)).contains("a time must be less than a year");
     }
 
     private Path file(String name, String text) throws IOException {
