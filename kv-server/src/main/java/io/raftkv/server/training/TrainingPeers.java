@@ -20,6 +20,9 @@ final class TrainingPeers {
 
     private static final int CLIENTS = 48;
 
+    /** A new leader refuses a transfer until it has heard from the target. */
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
     private TrainingPeers() {}
 
     /**
@@ -56,7 +59,7 @@ final class TrainingPeers {
     }
 
     /** Runs this process; see {@link #start}. */
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws InterruptedException {
         LogOutput.useServerConfiguration();
         ProcessHandle.current().parent().ifPresent(observed -> {
             var unused = observed.onExit().thenRun(() -> System.exit(1));
@@ -91,7 +94,7 @@ final class TrainingPeers {
      *
      * @param clients one for each server, in their order
      */
-    private static boolean makeLeader(int server, List<KvClient> clients) {
+    private static boolean makeLeader(int server, List<KvClient> clients) throws InterruptedException {
         for (int attempt = 1; attempt <= FirstCalls.ATTEMPTS; attempt++) {
             try {
                 long wanted = status(clients.get(server)).header().memberId();
@@ -107,6 +110,7 @@ final class TrainingPeers {
                 System.err.println(
                         "a leadership transfer of the training run failed in attempt " + attempt + ": " + failed);
             }
+            Thread.sleep(PAUSE);
         }
         return false;
     }

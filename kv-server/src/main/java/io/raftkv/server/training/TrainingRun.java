@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
  * same reason.
  *
  * @param directory an existing directory for the data
- * @param load how long the server is under load, but at least until it has answered each kind of request; if zero, there is none
+ * @param load how long the server is under load, but at least until each kind of request has had its effect in its
+ *     cluster; if zero, there is none
  */
 public record TrainingRun(Path directory, Duration load) {
 
@@ -55,7 +56,7 @@ public record TrainingRun(Path directory, Duration load) {
         System.exit(hasSucceeded.get() ? 0 : 1);
     }
 
-    /** Returns whether the server has answered under load. */
+    /** Returns whether the load and the first calls have succeeded. */
     boolean run() {
         try {
             return !load.isZero() && runCluster();
