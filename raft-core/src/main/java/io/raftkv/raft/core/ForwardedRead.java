@@ -1,7 +1,8 @@
 package io.raftkv.raft.core;
 
 /**
- * Asks the leader for the index that a follower must have applied before it serves its waiting reads (D 6.4).
+ * Asks the leader for the index that a follower must have applied before it serves its waiting reads (D 6.4). It also
+ * confirms the leader for the reads that began before it was sent, so no later read may join them.
  *
  * @param from the follower
  * @param to the leader

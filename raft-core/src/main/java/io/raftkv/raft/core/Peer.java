@@ -176,6 +176,13 @@ final class Peer {
         }
     }
 
+    /** Tells the peer about a new commit index even while entries are in flight, because its reads wait for it. */
+    void sendCommitIndex(Leader leader, Raft raft) {
+        if (sentCommit < raft.log().commitIndex()) {
+            sendHeartbeat(leader, raft);
+        }
+    }
+
     /**
      * Prevents elections, and makes the peer answer, which this leader needs to know that it still reaches a majority.
      * The heartbeat's prevLog is the last entry that was sent. If an earlier message was lost, the follower rejects the

@@ -3,7 +3,10 @@ package io.raftkv.raft.core;
 /** How a leader makes sure that it still leads before it serves a read (D 6.4). */
 public sealed interface ReadPolicy {
 
-    /** Asks a majority, in one round for all waiting reads (D 6.4). Does not rely on clocks. */
+    /**
+     * Asks a majority, in one round for all waiting reads (D 6.4), unless the leader and the follower that reads are
+     * one. Does not rely on clocks.
+     */
     record ReadIndex() implements ReadPolicy {}
 
     /**

@@ -8,7 +8,7 @@ import java.util.List;
  * heartbeats that it still leads. The reads may then be served at that index. All waiting reads share a round. A round
  * in progress accepts no more reads, because a confirmation counts only for reads that arrived before it was requested.
  * Each attempt to read has its own id, so a confirmation never serves another attempt (known bug
- * readindex-retry-reused).
+ * readindex-retry-reused). Some reads need no round; see {@link #requested}.
  */
 final class ReadRounds {
 
@@ -43,10 +43,10 @@ final class ReadRounds {
     void requested(ForwardedRead read, Leader leader, Raft raft) {
         if (lease.isInForce(raft.now()) && leader.hasCommittedInItsTerm(raft)) {
             raft.fired(Rule.LEASE_READ);
-            Forwarding.grant(read, raft.log().commitIndex(), raft);
+            grantWithoutRound(read, leader, raft);
         } else if (isConfirmedBySender(read, raft) && leader.hasCommittedInItsTerm(raft)) {
             raft.fired(Rule.SENDER_CONFIRMS_READ);
-            Forwarding.grant(read, raft.log().commitIndex(), raft);
+            grantWithoutRound(read, leader, raft);
         } else {
             waiting.add(read);
         }
@@ -54,13 +54,21 @@ final class ReadRounds {
 
     /**
      * Whether this leader and the follower that asks are a majority, as among three voters. D 6.4 would still start a
-     * round. But a round only shows that a majority was in this term after the read had begun, so that no later leader
-     * existed before it. The request shows the same, however late it arrives: it has this term, and the follower sent
-     * it after the read had begun.
+     * round, but that is not needed. The follower was in this term when it sent the request, and the leader still is.
+     * So when the read began, neither had voted in a later term: a vote is durable before it is sent, and no crash can
+     * undo it. And without one of their votes, no later leader existed. This holds however late the request arrives.
      */
     private static boolean isConfirmedBySender(ForwardedRead read, Raft raft) {
         return read.from() != raft.self()
                 && raft.configuration().isMajority(server -> server == raft.self() || server == read.from());
+    }
+
+    /** A follower can serve the read only when it knows the commit index, which a round would have told it. */
+    private static void grantWithoutRound(ForwardedRead read, Leader leader, Raft raft) {
+        if (leader.peers().contains(read.from())) {
+            leader.peers().get(read.from()).sendCommitIndex(leader, raft);
+        }
+        Forwarding.grant(read, raft.log().commitIndex(), raft);
     }
 
     /** If reads rely on a lease, starts a round that serves no read and only renews the lease. */

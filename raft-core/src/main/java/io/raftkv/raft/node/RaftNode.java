@@ -118,8 +118,8 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /**
      * Waits until this server's state machine contains everything that was committed anywhere before this call, so that
-     * reading the state afterwards is linearizable (D 6.4). All waiting reads share one round of messages to a
-     * majority, and add no log entry.
+     * reading the state afterwards is linearizable (D 6.4). All waiting reads share one exchange of messages
+     * among a majority, and add no log entry.
      *
      * @return the index that had to be applied, or a {@link RaftException}, never {@code OutcomeUnknown}. Dependent
      *     actions must neither block nor close the node, unless you have called {@link #completeOn}

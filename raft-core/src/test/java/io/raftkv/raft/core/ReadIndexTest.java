@@ -134,6 +134,35 @@ class ReadIndexTest {
                 .containsExactly(new ForwardedReadResponse.Granted(1, 2, 1, 7, 1));
     }
 
+    @Test
+    void followerWithASlowDiskLearnsTheCommitIndexThatItsReadWaitsFor() {
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        leader.acknowledge(3, 1);
+        leader.propose();
+        leader.commitAll(); // entry 2 is still in flight to server 3
+        assertThat(Solo.sent(leader.receive(new ForwardedRead(3, 1, 1, 7))))
+                .containsExactly(
+                        new AppendEntries(1, 3, 1, new LogPosition(2, 1), List.of(), 2, 0),
+                        new ForwardedReadResponse.Granted(1, 3, 1, 7, 2));
+        assertThat(Solo.sent(leader.receive(new ForwardedRead(3, 1, 1, 8))))
+                .containsExactly(new ForwardedReadResponse.Granted(1, 3, 1, 8, 2));
+    }
+
+    @Safety
+    @Test
+    void followerConfirmsAReadOnlyWithBothMajoritiesOfAJointConfiguration() {
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        leader.acknowledge(3, 1);
+        // From 1, 2, 3 to 1, 3, 4.
+        leader.change(new MembershipChange.Step.Remove(2), new MembershipChange.Step.AddVoter(4, ""));
+        assertAsksForConfirmation(leader.receive(new ForwardedRead(2, 1, 1, 7)));
+        assertThat(Solo.sent(leader.receive(new ForwardedRead(4, 1, 1, 8)))).isEmpty();
+        assertThat(Solo.sent(leader.receive(new ForwardedRead(3, 1, 1, 9))))
+                .containsExactly(new ForwardedReadResponse.Granted(1, 3, 1, 9, 1));
+    }
+
     @Safety
     @Test
     void followerAmongFourOrMoreVotersNeedsARound() {

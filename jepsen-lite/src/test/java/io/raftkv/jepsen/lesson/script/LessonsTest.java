@@ -65,18 +65,18 @@ class LessonsTest {
 
     @Test
     void consistencyCostsRoundTripsAndTheMinoritysAvailability() {
-        assertThat(outcomes("cap-and-pacelc")).containsExactly("about 120 ms", "at S2 and S3");
+        assertThat(outcomes("cap-and-pacelc")).containsExactly("about 60 ms", "at S2 and S3");
         assertThat(steps("cap-and-pacelc", Step.Measured.class).map(Step.Measured::rows))
                 .element(1)
                 .isIn(withoutS1("62 ms", "122 ms"), withoutS1("122 ms", "62 ms")); // either of the two may be elected
         assertThat(verdicts("cap-and-pacelc")).containsExactly(VIOLATION);
     }
 
-    private static List<List<String>> withoutS1(String atS2, String atS3) {
+    private static List<List<String>> withoutS1(String writeAtS2, String writeAtS3) {
         return List.of(
                 List.of("serializable read", "2 ms", "2 ms", "2 ms"),
-                List.of("linearizable read", "no answer", atS2, atS3),
-                List.of("write", "no answer", atS2, atS3));
+                List.of("linearizable read", "no answer", "62 ms", "62 ms"),
+                List.of("write", "no answer", writeAtS2, writeAtS3));
     }
 
     @Test

@@ -117,9 +117,9 @@ public final class CapAndPacelc implements Lesson {
                 CAP: during a partition (P), an operation is either available (A) or consistent (C). PACELC adds: else
                 (E), it has either low latency (L) or consistency (C).
                 """, """
-                Without a partition, consistency costs time: a round trip from the leader to a majority, and another one
-                to the leader if the client asks a follower. During a partition, it costs availability, but only on the
-                side of the minority.
+                Without a partition, consistency costs time: a round trip between a majority of the servers. A write at
+                a follower needs another one to the leader, and so does a read if there are more than three servers.
+                During a partition, it costs availability, but only on the side of the minority.
 
                 "Consistent" and "available" describe operations rather than whole databases. This store lets the client
                 choose for each read.
@@ -146,7 +146,8 @@ public final class CapAndPacelc implements Lesson {
         long millis = world.measure(Operation.LINEARIZABLE_READ, 3).latency().toMillis();
         latency.turnsOut(
                 "about " + Math.round(millis / 30.0) * 30 + " ms",
-                "There are two round trips: S3 asks the leader, and the leader asks a majority whether it still leads.");
+                "S3 asks the leader, which is one round trip. The two are a majority, so no other server can lead."
+                        + " Among five servers, the leader would have to ask others, too.");
         scene.say("All operations in all regions, measured in the same way:");
         world.measureAll();
     }

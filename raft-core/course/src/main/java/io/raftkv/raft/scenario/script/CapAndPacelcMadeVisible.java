@@ -20,9 +20,9 @@ public final class CapAndPacelcMadeVisible implements Scenario {
                 Predict for each read: is there an answer? Is it the latest value? What does it cost when nothing is
                 wrong?
                 """, """
-                Without a partition, both reads were right. The linearizable one needed a round trip to the leader and
-                one from the leader to a majority, while the serializable one needed no messages. That is the E of
-                PACELC: else, when there is no partition, consistency costs latency.
+                Without a partition, both reads were right. The linearizable one needed a round trip to the leader,
+                which forms a majority with S3, while the serializable one needed no messages. That is the E of PACELC:
+                else, when there is no partition, consistency costs latency.
 
                 During the partition, the linearizable read at S3 got no answer. S3 could not know what the others had
                 done meanwhile, and they had set x to 2. The serializable read got an answer, but it was stale. At S1,

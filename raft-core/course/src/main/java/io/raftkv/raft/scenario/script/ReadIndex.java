@@ -34,7 +34,8 @@ public final class ReadIndex implements Scenario {
                 However many clients read, there is never more than one round in progress and one waiting.
 
                 A follower asks its leader for the index, waits until it has applied that index, and answers the client
-                itself.
+                itself. Here the leader needed no round for that. The request showed that S3 was still in the leader's
+                term, and among three servers those two are a majority.
                 """);
     }
 

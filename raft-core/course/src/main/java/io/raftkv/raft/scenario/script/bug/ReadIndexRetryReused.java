@@ -27,8 +27,8 @@ public final class ReadIndexRetryReused implements Scenario {
                 Why: an answer confirms the state at the time of its request. The id identified the reads, not the
                 request.
 
-                Here: every attempt has its own id, so the answer to an abandoned attempt is ignored. The guards are
-                PendingReads#grant on the server that asks, and ReadRounds on the leader, where a round does not include
+                Here: every attempt has its own id, so the answer to an abandoned attempt is ignored. The guard is
+                PendingReads#grant on the server that asks. If the leader needs a round, ReadRounds likewise includes no
                 reads that arrived after it had begun.
                 """);
     }
