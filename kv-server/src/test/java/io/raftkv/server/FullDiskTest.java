@@ -19,7 +19,12 @@ import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.MaintenanceGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusRequest;
+import io.raftkv.raft.snapshot.SnapshotFile;
+import io.raftkv.raft.snapshot.SnapshotManifest;
+import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.server.config.ClusterStart;
+import io.raftkv.server.store.Space;
+import io.raftkv.server.store.rocksdb.SharedRocks;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -97,6 +102,47 @@ class FullDiskTest {
                 assertThat(free()).isGreaterThan(before + 30);
                 await().ignoreExceptions().until(() -> large.put("after", "") != null);
             }
+        }
+    }
+
+    @Test
+    void snapshotOfAKeyspaceThatDoesNotFitIsPostponed() throws Exception {
+        try (var rocks = SharedRocks.open(directory.resolve("store"));
+                var store = rocks.store(1)) {
+            var value = new byte[VALUE_BYTES];
+            for (byte key = 0; key < 50; key++) {
+                random.nextBytes(value);
+                try (var transaction = store.begin()) {
+                    transaction.put(Space.KEYS, new byte[] {key}, value);
+                    transaction.commit();
+                }
+            }
+            store.flush();
+            long before = free();
+            assertThatThrownBy(() -> store.snapshot(1, view -> 1)).isInstanceOf(NoSpaceException.class);
+            assertThat(free()).isGreaterThanOrEqualTo(before - 1);
+
+            assertThat(run("mount", "-o", "remount,size=" + 2 * DISK_BYTES, directory.toString()))
+                    .isZero();
+            try (var snapshot = store.snapshot(1, view -> 1)) {
+                assertThat(snapshot.manifest().totalBytes()).isGreaterThan(50 * MIB);
+            }
+        }
+    }
+
+    @Test
+    void keyspacesReceiveOnlyTheSnapshotsThatTheyCanAllInstall() {
+        var manifest = new SnapshotManifest(1, 1, List.of(new SnapshotFile("contents-1.gz", 30 * MIB)));
+        try (var rocks = SharedRocks.open(directory.resolve("store"));
+                var first = rocks.store(1);
+                var second = rocks.store(2)) {
+            try (var receiver = first.receive(manifest)) {
+                assertThat(receiver.offset()).isZero();
+                assertThatThrownBy(() -> second.receive(manifest))
+                        .isInstanceOf(NoSpaceException.class)
+                        .hasMessageContainingAll("needs 98 MiB", "other keyspaces need 90 MiB");
+            }
+            second.receive(manifest).close();
         }
     }
 

@@ -8,6 +8,7 @@ import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.CheckedFile;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import java.io.ByteArrayInputStream;
@@ -154,8 +155,20 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
 
     @Override
     public SnapshotReceiver receive(SnapshotManifest manifest) {
+        requireRoomFor(2 * manifest.totalBytes()); // installing copies it
         synchronized (files) {
             return inbox.receive(manifest);
+        }
+    }
+
+    private void requireRoomFor(long bytes) {
+        try {
+            if (disk.usableBytes() < bytes) {
+                throw new NoSpaceException("receiving and installing it needs " + bytes
+                        + " bytes, but the disk of data directory " + disk.describe() + " has fewer left");
+            }
+        } catch (IOException e) {
+            throw failed("receiving", e);
         }
     }
 

@@ -4,6 +4,7 @@ import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.FreeSpace;
+import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,12 +78,16 @@ final class IncomingSnapshots {
         Incoming current = incoming;
         if (current == null || !current.offer().manifest().equals(offer.manifest())) {
             if (!space.hasRoomFor(bytes)) {
-                LOG.warn("cannot receive a snapshot of {} bytes: {}", bytes, space.describe());
-                decline(offer, "the disk has no room for its " + bytes + " bytes");
+                declineForSpace(offer, space.describe());
                 return;
             }
             close();
-            current = new Incoming(offer, stateMachine.receive(offer.manifest()));
+            try {
+                current = new Incoming(offer, stateMachine.receive(offer.manifest()));
+            } catch (NoSpaceException full) {
+                declineForSpace(offer, full.getMessage() + ". Free some space, or enlarge the disk");
+                return;
+            }
             LOG.info(
                     "receiving a snapshot from={} lastIncludedIndex={} bytes={} alreadyReceived={}",
                     Long.toHexString(offer.from()),
@@ -102,6 +107,12 @@ final class IncomingSnapshots {
         transport.send(new SnapshotPart.Declined(offer.to(), offer.from(), offer.snapshotId(), reason));
     }
 
+    private void declineForSpace(SnapshotPart.Offer offer, String reason) {
+        long bytes = offer.manifest().totalBytes();
+        LOG.warn("cannot receive a snapshot of {} bytes: {}", bytes, reason);
+        decline(offer, "the disk has no room for its " + bytes + " bytes");
+    }
+
     /** Appends a chunk if it is the next one of the snapshot that was offered last; other chunks are dropped. */
     void add(SnapshotPart.Chunk chunk) {
         Incoming current = incoming;
@@ -112,7 +123,10 @@ final class IncomingSnapshots {
         boolean fits = chunk.offset() == receiver.offset()
                 && chunk.data().remaining() <= current.missingBytes()
                 && SnapshotPart.Chunk.checksumOf(chunk.data()) == chunk.checksum();
-        if (fits) {
+        if (fits && !space.hasRoomFor(chunk.data().remaining())) { // something else has filled the disk since the offer
+            declineForSpace(current.offer(), space.describe());
+            close();
+        } else if (fits) {
             receiver.write(chunk.data().duplicate());
             if (current.missingBytes() > 0) { // the last chunk is acknowledged when it is durable
                 acknowledge(current.offer(), receiver.offset());

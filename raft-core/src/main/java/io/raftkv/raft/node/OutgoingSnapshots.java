@@ -2,14 +2,17 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
+import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
+import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,11 +29,25 @@ final class OutgoingSnapshots {
     /** How long an unused snapshot is kept, as a multiple of {@code giveUpAfter}. */
     private static final long KEPT_FOR = 6;
 
+    /** An attempt to take a snapshot may write much before the disk is full, so the pause is this many times as long. */
+    private static final long PAUSE_PER_ATTEMPT = 10;
+
     private final StateMachine<?> stateMachine;
     private final RaftNodeConfig.Snapshots config;
     private final Transport transport;
+    private final LongSupplier clock;
     private final SnapshotLoop.Listener listener;
     private final RaftMetrics metrics;
+
+    private long wantedFrom;
+
+    /** Whether the core has asked since the last attempt. */
+    private boolean isNewlyWanted;
+
+    /** Whether the last attempt had no disk space. */
+    private boolean isPostponed;
+
+    private long retryAt;
 
     private @Nullable Snapshot taken;
     private long takenUsedAt;
@@ -43,30 +60,68 @@ final class OutgoingSnapshots {
     OutgoingSnapshots(
             StateMachine<?> stateMachine,
             RaftNodeConfig.Snapshots config,
-            Transport transport,
+            Environment environment,
             SnapshotLoop.Listener listener,
             RaftMetrics metrics) {
         this.stateMachine = stateMachine;
         this.config = config;
-        this.transport = transport;
+        this.transport = environment.transport();
+        this.clock = environment::nanoTime;
         this.listener = listener;
         this.metrics = metrics;
     }
 
     /**
-     * Takes a new snapshot, unless the latest one includes the entry at {@code index}. A snapshot must reach that far,
-     * or there would be a gap between it and the log.
+     * The core needs a snapshot that includes the entry at {@code index}, or there would be a gap between it and the
+     * log.
      */
-    void take(long index, long now) {
+    void want(long index) {
+        wantedFrom = index;
+        isNewlyWanted = true;
+    }
+
+    /** When {@link #take} must be called, in nanoseconds. */
+    long takeAt() {
+        if (isPostponed) {
+            return retryAt;
+        }
+        return isNewlyWanted ? Long.MIN_VALUE : LoopBody.WHEN_WOKEN;
+    }
+
+    /** Takes the snapshot that is wanted, unless the latest one reaches far enough. */
+    void take(long now) {
+        // The core asks only once, and may have lost interest while the disk was full.
+        boolean isWanted = isNewlyWanted
+                || listener.status().progress().stream().anyMatch(peer -> peer.state() == PeerProgress.State.SNAPSHOT);
+        isNewlyWanted = false;
+        try {
+            if (isWanted) {
+                listener.report(new Input.SnapshotTaken(latest(now).manifest().lastIncludedIndex()));
+            }
+            isPostponed = false;
+        } catch (NoSpaceException full) {
+            if (!isPostponed) {
+                LOG.warn(
+                        "cannot take a snapshot for a follower that is behind, will keep trying: {}. Free some space, or"
+                                + " enlarge the disk",
+                        full.getMessage());
+            }
+            isPostponed = true;
+            long end = clock.getAsLong();
+            retryAt = end + Math.max(config.giveUpAfter().toNanos(), PAUSE_PER_ATTEMPT * (end - now));
+        }
+    }
+
+    private Snapshot latest(long now) {
         Snapshot snapshot = taken;
-        if (snapshot == null || snapshot.manifest().lastIncludedIndex() < index) {
+        if (snapshot == null || snapshot.manifest().lastIncludedIndex() < wantedFrom) {
             retireTaken();
             snapshot = stateMachine.snapshot();
             open.add(snapshot);
             taken = snapshot;
         }
         takenUsedAt = now;
-        listener.report(new Input.SnapshotTaken(snapshot.manifest().lastIncludedIndex()));
+        return snapshot;
     }
 
     /** Starts to send the latest snapshot, if it is still the one that the core refers to. */

@@ -58,10 +58,6 @@ final class SnapshotLoop<R> implements LoopBody {
     private final IncomingSnapshots incoming;
 
     private boolean persistWanted;
-    private boolean snapshotWanted;
-
-    /** The snapshot must include the entry at this index, or there would be a gap between it and the log. */
-    private long snapshotWantedFrom;
 
     SnapshotLoop(
             StateMachine<R> stateMachine,
@@ -76,7 +72,7 @@ final class SnapshotLoop<R> implements LoopBody {
         this.applier = applier;
         this.listener = listener;
         this.metrics = metrics;
-        this.outgoing = new OutgoingSnapshots(stateMachine, config, environment.transport(), listener, metrics);
+        this.outgoing = new OutgoingSnapshots(stateMachine, config, environment, listener, metrics);
         this.incoming = new IncomingSnapshots(stateMachine, space, environment.transport(), listener);
         this.loop = environment.newLoop("raft-snapshots", new FailStop(this, onFailure));
     }
@@ -92,10 +88,7 @@ final class SnapshotLoop<R> implements LoopBody {
 
     /** Takes a snapshot, unless there is one that includes the entry at {@code index}. */
     void take(long index) {
-        submit(() -> {
-            snapshotWanted = true;
-            snapshotWantedFrom = index;
-        });
+        submit(() -> outgoing.want(index));
     }
 
     /** Sends the latest snapshot. */
@@ -146,23 +139,23 @@ final class SnapshotLoop<R> implements LoopBody {
         }
         drained.clear();
         incoming.checkArrival();
-        if (!incoming.isInstalling()) {
-            workOnState(now);
+        if (incoming.isInstalling()) {
+            return outgoing.run(now);
         }
-        return outgoing.run(now);
+        workOnState(now);
+        return Math.min(outgoing.run(now), outgoing.takeAt());
     }
 
     /** Does at most one of the two per turn, so that incoming messages do not wait for both. */
     private void workOnState(long now) {
-        if (snapshotWanted) {
-            snapshotWanted = false;
-            outgoing.take(snapshotWantedFrom, now);
+        if (outgoing.takeAt() <= now) {
+            outgoing.take(now);
         } else if (persistWanted) {
             persistWanted = false;
             stateMachine.persist();
             listener.persisted(stateMachine.durableIndex());
         }
-        if (snapshotWanted || persistWanted) {
+        if (persistWanted) {
             loop.wake();
         }
     }

@@ -2,7 +2,8 @@ package io.raftkv.raft.storage;
 
 /**
  * The storage cannot continue: the disk failed, a file is damaged, or the directory belongs to another server. The
- * message says what happened, in which file, and what to do. The server must stop.
+ * message says what happened, in which file, and what to do. The server must stop, except after a
+ * {@link NoSpaceException}.
  */
 public class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -13,6 +13,7 @@ import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FaultyDisk;
 import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.storage.StorageException;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -264,6 +265,16 @@ class InMemoryStateMachineTest {
         assertThat(snapshotUpTo(20).manifest()).isEqualTo(snapshotUpTo(20).manifest());
         assertThat(snapshotUpTo(20).manifest().id())
                 .isNotEqualTo(snapshotUpTo(21).manifest().id());
+    }
+
+    @Test
+    void snapshotIsRefusedUnlessTheDiskHasRoomToInstallIt() {
+        var disk = simulatedDisk();
+        var server = new Server(disk).apply(1, 4);
+        var manifest = snapshotUpTo(20).manifest();
+        disk.leaveRoomFor(2 * manifest.totalBytes() - 1);
+
+        assertThatThrownBy(() -> server.machine.receive(manifest)).isInstanceOf(NoSpaceException.class);
     }
 
     @Test

@@ -3,11 +3,17 @@ package io.raftkv.raft.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.RaftNodeConfig;
+import io.raftkv.raft.storage.NoSpaceException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What servers do whose disks have filled up, and how they get out of it. */
 @ExtendWith(SilentNodes.class)
@@ -16,8 +22,11 @@ class FullDiskTest {
     private static final long RESERVE_BYTES = 64 << 20;
     private static final long WRITE = 1;
     private static final long MAKES_ROOM = -1; // as Journal has it
+    private static final int WRITES = 100;
 
     private final Simulation simulation = new Simulation(1);
+    private final Map<Long, Journal> journals = new HashMap<>();
+    private int refusals;
 
     @Test
     void diskThatFilledUpSlowlyTakesWritesAgainWhenThereIsRoom() {
@@ -76,8 +85,84 @@ class FullDiskTest {
         assertThat(cluster.node(full).entriesBehind()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void serverWithoutRoomForASnapshotLivesAndTriesAgain(boolean isLeader) {
+        var cluster = cluster(3);
+        long leader = cluster.leaders().getFirst();
+        long behind = leaveBehindTheLog(cluster);
+        cluster.restart(behind);
+        journals.get(isLeader ? leader : behind).beforeSnapshot = this::refuse;
+        simulation.runFor(Duration.ofMinutes(5));
+        assertThat(refusals).isBetween(2, 31);
+        assertThat(cluster.ids()).allMatch(cluster::isRunning);
+        assertThat(cluster.leaders()).containsExactly(leader);
+
+        journals.values().forEach(journal -> journal.beforeSnapshot = () -> {});
+        simulation.runFor(Duration.ofSeconds(20));
+        assertThat(journals.get(behind).commandIds()).hasSize(WRITES);
+    }
+
+    @Test
+    void formerLeaderStopsTryingToTakeASnapshot() {
+        var cluster = cluster(3);
+        long leader = cluster.leaders().getFirst();
+        long behind = leaveBehindTheLog(cluster);
+        journals.get(leader).beforeSnapshot = this::refuse;
+        cluster.restart(behind);
+        assertThat(simulation.runUntil(() -> refusals == 1, Duration.ofSeconds(5)))
+                .isTrue();
+
+        cluster.node(leader).transferLeadership(6 - leader - behind);
+        simulation.runFor(Duration.ofMinutes(5));
+        assertThat(refusals).isEqualTo(1);
+        assertThat(journals.get(behind).commandIds()).hasSize(WRITES);
+    }
+
+    @Test
+    void transferStopsIfTheDiskFillsUpAfterTheOffer() {
+        var cluster = cluster(3);
+        long behind = leaveBehindTheLog(cluster);
+        cluster.restart(behind);
+        journals.get(behind).beforeSnapshot = () -> cluster.disk(behind).leaveRoomFor(RESERVE_BYTES / 2);
+        simulation.runFor(Duration.ofMinutes(1));
+        assertThat(journals.get(behind).commandIds()).isEmpty();
+
+        journals.get(behind).beforeSnapshot = () -> {};
+        cluster.disk(behind).repair();
+        simulation.runFor(Duration.ofMinutes(1));
+        assertThat(journals.get(behind).commandIds()).hasSize(WRITES);
+    }
+
+    private void refuse() {
+        refusals++;
+        throw new NoSpaceException("too large");
+    }
+
+    /** Stops a follower, and lets the others discard entries that it lacks. Returns its id. */
+    private long leaveBehindTheLog(SimulatedCluster<Long> cluster) {
+        long leader = cluster.leaders().getFirst();
+        long behind = leader % 3 + 1;
+        cluster.crash(behind);
+        for (int i = 0; i < WRITES; i++) {
+            cluster.node(leader).propose(command(WRITE));
+            simulation.runFor(Duration.ofMillis(100));
+        }
+        new FaultInjector(simulation, cluster).inject(Fault.parse("snapshot-now all"));
+        simulation.runFor(Duration.ofSeconds(5));
+        assertThat(cluster.node(leader).raft().log().firstIndex()).isGreaterThan(2);
+        return behind;
+    }
+
     private SimulatedCluster<Long> cluster(int size) {
-        var cluster = new SimulatedCluster<>(simulation, size, new Trace(0), (id, disk) -> new Journal());
+        // A transfer of the journal takes a few seconds.
+        var slowly = new RaftNodeConfig.Snapshots(256, 256, 1024, Duration.ofSeconds(10), 1 << 30);
+        var cluster = new SimulatedCluster<>(
+                simulation,
+                size,
+                new Trace(0),
+                (id, disk) -> journals.compute(id, (same, former) -> new Journal()),
+                config -> config.withSnapshots(slowly));
         simulation.runUntil(() -> cluster.leaders().size() == 1, Duration.ofSeconds(20));
         simulation.runFor(Duration.ofSeconds(1));
         return cluster;

@@ -26,6 +26,9 @@ final class Journal implements StateMachine<Long> {
     /** A snapshot that was received whole, as bytes; empty when there is none. */
     private byte[] received;
 
+    /** Runs before a snapshot is taken or received, and may throw. */
+    Runnable beforeSnapshot = () -> {};
+
     Journal() {
         this(List.of(), new byte[0]);
     }
@@ -73,6 +76,7 @@ final class Journal implements StateMachine<Long> {
 
     @Override
     public Snapshot snapshot() {
+        beforeSnapshot.run();
         byte[] bytes = encode(commands);
         var manifest = new SnapshotManifest(
                 appliedIndex() + 1, appliedIndex(), List.of(new SnapshotFile("journal", bytes.length)));
@@ -94,6 +98,7 @@ final class Journal implements StateMachine<Long> {
 
     @Override
     public SnapshotReceiver receive(SnapshotManifest manifest) {
+        beforeSnapshot.run();
         received = new byte[0];
         var arriving = ByteBuffer.allocate((int) manifest.totalBytes());
         return new SnapshotReceiver() {

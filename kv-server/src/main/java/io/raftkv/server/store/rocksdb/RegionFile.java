@@ -1,6 +1,7 @@
 package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.ContentsFile;
 import io.raftkv.server.store.DamagedStoreException;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -32,9 +34,18 @@ final class RegionFile {
     /** Small, because the commits of all other stores wait for each transaction. */
     private static final int TRANSACTION_BYTES = 128 << 10;
 
+    /** Small files may use a part of the log's reserve, so that followers catch up even while puts are refused. */
+    private static final long LEAST_FREE_BYTES = 48L << 20;
+
     private RegionFile() {}
 
+    /**
+     * Writes a state into a new file.
+     *
+     * @throws NoSpaceException before the file takes the space that the log needs
+     */
     static void write(ReadView state, Path file) throws IOException {
+        requireRoom(file, LEAST_FREE_BYTES);
         try (var raw = Files.newOutputStream(file);
                 var output = new BufferedOutputStream(new Compressor(raw, file), BUFFER_BYTES)) {
             ContentsFile.write(state, output);
@@ -69,7 +80,15 @@ final class RegionFile {
         }
     }
 
-    /** Compresses quickly, and fails before the file takes the space that the log needs. */
+    private static void requireRoom(Path file, long bytes) {
+        Path directory = Objects.requireNonNull(file.getParent());
+        if (SpaceLimit.freeBytes(directory) < bytes) {
+            throw new NoSpaceException("the copy of the keyspace in " + directory + " would leave less than "
+                    + (bytes >> 20) + " MiB on the disk");
+        }
+    }
+
+    /** Compresses quickly, and watches the free space. */
     private static final class Compressor extends GZIPOutputStream {
         private static final long CHECK_EVERY_BYTES = 8L << 20;
 
@@ -87,9 +106,7 @@ final class RegionFile {
             super.deflate();
             if (def.getBytesWritten() >= checkAt) {
                 checkAt += CHECK_EVERY_BYTES;
-                if (SpaceLimit.freeBytes(file) < SpaceLimit.LEFT_FREE_BYTES) {
-                    throw new IOException("the disk is nearly full");
-                }
+                requireRoom(file, SpaceLimit.LEFT_FREE_BYTES);
             }
         }
     }

@@ -35,6 +35,7 @@ public final class SharedRocks implements AutoCloseable {
     private final LiveRegion records;
 
     private final RegionTable table;
+    private final InboxSpace inboxSpace;
     private final AtomicLong checkpoints = new AtomicLong();
 
     /** The regions of all stores, open or not. Guarded by this, like the following fields. */
@@ -53,6 +54,7 @@ public final class SharedRocks implements AutoCloseable {
         var region = Region.numbered(database, RegionTable.NUMBER, null);
         this.records = new LiveRegion(region, "the store in " + directory.describe());
         this.table = new RegionTable(region, flushes);
+        this.inboxSpace = new InboxSpace(() -> SpaceLimit.freeBytes(database.directory()));
     }
 
     /**
@@ -288,6 +290,10 @@ public final class SharedRocks implements AutoCloseable {
                     },
                     former);
         });
+    }
+
+    InboxSpace inboxSpace() {
+        return inboxSpace;
     }
 
     /** Takes over the region, even if this fails. */

@@ -45,7 +45,7 @@ final class SharedStore extends RegionStore {
     @Override
     public SnapshotReceiver receive(SnapshotManifest manifest) {
         flush(); // If a crash lost a new store, the next start would delete its inbox.
-        return inbox.receive(manifest);
+        return owner.inboxSpace().receive(inbox, manifest);
     }
 
     @Override

@@ -1,0 +1,90 @@
+package io.raftkv.server.store.rocksdb;
+
+import io.raftkv.raft.snapshot.SnapshotManifest;
+import io.raftkv.raft.snapshot.SnapshotReceiver;
+import io.raftkv.raft.storage.NoSpaceException;
+import io.raftkv.raft.storage.SnapshotInbox;
+import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
+
+/**
+ * Sets disk space aside for the snapshots that the stores of one {@link SharedRocks} receive. A machine that returns gets
+ * many at once, and a snapshot that has arrived must be installed, however full the disk is by then. Thread-safe.
+ */
+final class InboxSpace {
+
+    /** Installing writes the entries of a {@link RegionFile} again, and RocksDB compresses them less. An estimate. */
+    private static final int INSTALLED_BYTES_PER_BYTE = 2;
+
+    private final LongSupplier freeBytes;
+
+    /** For all open receivers. What they have written since still counts, which errs on the safe side. */
+    private long reservedBytes;
+
+    InboxSpace(LongSupplier freeBytes) {
+        this.freeBytes = freeBytes;
+    }
+
+    /**
+     * Like {@link SnapshotInbox#receive}. The space stays reserved until the receiver is closed, which is after the
+     * installation.
+     *
+     * @throws NoSpaceException if the snapshot does not fit beside those that other stores are receiving
+     */
+    SnapshotReceiver receive(SnapshotInbox inbox, SnapshotManifest manifest) {
+        var receiver = inbox.receive(manifest); // first, because it deletes another snapshot, or resumes this one
+        long bytes = (1 + INSTALLED_BYTES_PER_BYTE) * manifest.totalBytes() - receiver.offset();
+        try {
+            reserve(bytes);
+        } catch (RuntimeException e) {
+            receiver.close();
+            throw e;
+        }
+        return new Reserving(receiver, bytes);
+    }
+
+    private synchronized void reserve(long bytes) {
+        long free = freeBytes.getAsLong();
+        long needed = bytes + FullMerge.LEFT_FREE_BYTES;
+        if (free - reservedBytes < needed) {
+            throw new NoSpaceException("receiving and installing it needs " + (needed >> 20) + " MiB, but the disk has "
+                    + (free >> 20) + " MiB left, of which other keyspaces need " + (reservedBytes >> 20)
+                    + " MiB for their snapshots");
+        }
+        reservedBytes += bytes;
+    }
+
+    private final class Reserving implements SnapshotReceiver {
+        private final SnapshotReceiver receiver;
+        private long bytes;
+
+        Reserving(SnapshotReceiver receiver, long bytes) {
+            this.receiver = receiver;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public long offset() {
+            return receiver.offset();
+        }
+
+        @Override
+        public void write(ByteBuffer data) {
+            receiver.write(data);
+        }
+
+        @Override
+        public void complete() {
+            receiver.complete();
+        }
+
+        @Override
+        public void close() {
+            synchronized (InboxSpace.this) {
+                reservedBytes -= bytes;
+                bytes = 0;
+            }
+            receiver.close();
+        }
+    }
+}
