@@ -4,8 +4,8 @@ package io.raftkv.raft.core;
 public sealed interface ReadPolicy {
 
     /**
-     * Asks a majority, in one round for all waiting reads (D 6.4), unless the leader and the follower that reads are
-     * one. Does not rely on clocks.
+     * Asks a majority, in one round for all waiting reads (D 6.4), unless the leader and the follower that reads already
+     * form a majority. Does not rely on clocks.
      */
     record ReadIndex() implements ReadPolicy {}
 

@@ -135,7 +135,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void followerWithASlowDiskLearnsTheCommitIndexThatItsReadWaitsFor() {
+    void followerLearnsTheCommitIndexOfItsReadEvenWhileEntriesAreInFlight() {
         Solo leader = Solo.leader();
         leader.commitAll();
         leader.acknowledge(3, 1);
