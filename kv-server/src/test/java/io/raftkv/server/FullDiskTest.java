@@ -29,6 +29,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,7 +132,7 @@ class FullDiskTest {
     }
 
     @Test
-    void keyspacesReceiveOnlyTheSnapshotsThatTheyCanAllInstall() {
+    void keyspacesReceiveOnlyTheSnapshotsThatTheyCanAllInstall() throws Exception {
         var manifest = new SnapshotManifest(1, 1, List.of(new SnapshotFile("contents-1.gz", 30 * MIB)));
         try (var rocks = SharedRocks.open(directory.resolve("store"));
                 var first = rocks.store(1);
@@ -142,7 +143,11 @@ class FullDiskTest {
                         .isInstanceOf(NoSpaceException.class)
                         .hasMessageContainingAll("needs 98 MiB", "other keyspaces need 90 MiB");
             }
-            second.receive(manifest).close();
+            try (var receiver = second.receive(manifest)) {
+                receiver.write(ByteBuffer.allocate(VALUE_BYTES));
+                Files.write(directory.resolve("other"), new byte[70 * VALUE_BYTES]);
+                assertThatThrownBy(() -> receiver.write(ByteBuffer.allocate(1))).isInstanceOf(NoSpaceException.class);
+            }
         }
     }
 

@@ -155,17 +155,24 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
 
     @Override
     public SnapshotReceiver receive(SnapshotManifest manifest) {
-        requireRoomFor(2 * manifest.totalBytes()); // installing copies it
         synchronized (files) {
-            return inbox.receive(manifest);
+            var receiver = inbox.receive(manifest);
+            try {
+                requireRoomFor(2 * manifest.totalBytes() - receiver.offset()); // installing copies it
+            } catch (StorageException e) {
+                receiver.close();
+                throw e;
+            }
+            return receiver;
         }
     }
 
     private void requireRoomFor(long bytes) {
         try {
             if (disk.usableBytes() < bytes) {
-                throw new NoSpaceException("receiving and installing it needs " + bytes
-                        + " bytes, but the disk of data directory " + disk.describe() + " has fewer left");
+                throw new NoSpaceException(
+                        "receiving and installing it needs " + bytes + " bytes, but the disk of data directory "
+                                + disk.describe() + " has fewer left. Free some space, or enlarge the disk");
             }
         } catch (IOException e) {
             throw failed("receiving", e);

@@ -45,20 +45,27 @@ final class IncomingSnapshots {
     private final FreeSpace space;
     private final Transport transport;
     private final SnapshotLoop.Listener listener;
+    private final long patienceNanos;
 
     private @Nullable Incoming incoming;
     private Inbox inbox = Inbox.OPEN;
+    private long heardAt;
 
     IncomingSnapshots(
-            StateMachine<?> stateMachine, FreeSpace space, Transport transport, SnapshotLoop.Listener listener) {
+            StateMachine<?> stateMachine,
+            FreeSpace space,
+            Transport transport,
+            SnapshotLoop.Listener listener,
+            RaftNodeConfig.Snapshots config) {
         this.stateMachine = stateMachine;
         this.space = space;
         this.transport = transport;
         this.listener = listener;
+        this.patienceNanos = OutgoingSnapshots.KEPT_FOR * config.giveUpAfter().toNanos();
     }
 
     /** Another server offers a snapshot. */
-    void offered(SnapshotPart.Offer offer) {
+    void offered(SnapshotPart.Offer offer, long now) {
         InstallSnapshot request = offer.request();
         long bytes = offer.manifest().totalBytes();
         RaftStatus status = listener.status();
@@ -77,15 +84,15 @@ final class IncomingSnapshots {
         }
         Incoming current = incoming;
         if (current == null || !current.offer().manifest().equals(offer.manifest())) {
-            if (!space.hasRoomFor(bytes)) {
-                declineForSpace(offer, space.describe());
-                return;
-            }
             close();
             try {
+                requireRoomFor(0);
+                // Before the real check, because it deletes another snapshot, or resumes this one.
                 current = new Incoming(offer, stateMachine.receive(offer.manifest()));
+                incoming = current;
+                requireRoomFor(current.missingBytes());
             } catch (NoSpaceException full) {
-                declineForSpace(offer, full.getMessage() + ". Free some space, or enlarge the disk");
+                declineForSpace(offer, full);
                 return;
             }
             LOG.info(
@@ -96,6 +103,7 @@ final class IncomingSnapshots {
                     current.receiver().offset());
         }
         incoming = new Incoming(offer, current.receiver());
+        heardAt = now;
         acknowledge(offer, current.receiver().offset());
     }
 
@@ -107,27 +115,38 @@ final class IncomingSnapshots {
         transport.send(new SnapshotPart.Declined(offer.to(), offer.from(), offer.snapshotId(), reason));
     }
 
-    private void declineForSpace(SnapshotPart.Offer offer, String reason) {
+    private void requireRoomFor(long bytes) {
+        if (!space.hasRoomForSnapshot(bytes)) {
+            throw new NoSpaceException(space.describe());
+        }
+    }
+
+    private void declineForSpace(SnapshotPart.Offer offer, NoSpaceException full) {
+        close();
         long bytes = offer.manifest().totalBytes();
-        LOG.warn("cannot receive a snapshot of {} bytes: {}", bytes, reason);
+        LOG.warn("cannot receive a snapshot of {} bytes: {}", bytes, full.getMessage());
         decline(offer, "the disk has no room for its " + bytes + " bytes");
     }
 
     /** Appends a chunk if it is the next one of the snapshot that was offered last; other chunks are dropped. */
-    void add(SnapshotPart.Chunk chunk) {
+    void add(SnapshotPart.Chunk chunk, long now) {
         Incoming current = incoming;
         if (inbox != Inbox.OPEN || current == null || current.offer().snapshotId() != chunk.snapshotId()) {
             return;
         }
+        heardAt = now;
         SnapshotReceiver receiver = current.receiver();
         boolean fits = chunk.offset() == receiver.offset()
                 && chunk.data().remaining() <= current.missingBytes()
                 && SnapshotPart.Chunk.checksumOf(chunk.data()) == chunk.checksum();
-        if (fits && !space.hasRoomFor(chunk.data().remaining())) { // something else has filled the disk since the offer
-            declineForSpace(current.offer(), space.describe());
-            close();
-        } else if (fits) {
-            receiver.write(chunk.data().duplicate());
+        if (fits) {
+            try {
+                requireRoomFor(current.missingBytes()); // something else may have filled the disk since the offer
+                receiver.write(chunk.data().duplicate());
+            } catch (NoSpaceException full) {
+                declineForSpace(current.offer(), full);
+                return;
+            }
             if (current.missingBytes() > 0) { // the last chunk is acknowledged when it is durable
                 acknowledge(current.offer(), receiver.offset());
             }
@@ -145,6 +164,21 @@ final class IncomingSnapshots {
             inbox = Inbox.DECIDING;
             listener.snapshotArrived(current.offer().request());
         }
+    }
+
+    /**
+     * Ends a transfer that no leader has continued for as long as a leader keeps its snapshot, because a receiver may
+     * hold disk space. Returns when to call it again, in nanoseconds.
+     */
+    long endIfAbandoned(long now) {
+        if (inbox != Inbox.OPEN || incoming == null) {
+            return LoopBody.WHEN_WOKEN;
+        }
+        if (now - heardAt < patienceNanos) {
+            return heardAt + patienceNanos;
+        }
+        close();
+        return LoopBody.WHEN_WOKEN;
     }
 
     /** The core does not need the snapshot that has arrived. */

@@ -27,7 +27,7 @@ final class OutgoingSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingSnapshots.class);
 
     /** How long an unused snapshot is kept, as a multiple of {@code giveUpAfter}. */
-    private static final long KEPT_FOR = 6;
+    static final long KEPT_FOR = 6;
 
     /** An attempt to take a snapshot may write much before the disk is full, so the pause is this many times as long. */
     private static final long PAUSE_PER_ATTEMPT = 10;
@@ -102,8 +102,7 @@ final class OutgoingSnapshots {
         } catch (NoSpaceException full) {
             if (!isPostponed) {
                 LOG.warn(
-                        "cannot take a snapshot for a follower that is behind, will keep trying: {}. Free some space, or"
-                                + " enlarge the disk",
+                        "cannot take a snapshot for a follower that is behind, will keep trying: {}",
                         full.getMessage());
             }
             isPostponed = true;

@@ -73,7 +73,7 @@ final class SnapshotLoop<R> implements LoopBody {
         this.listener = listener;
         this.metrics = metrics;
         this.outgoing = new OutgoingSnapshots(stateMachine, config, environment, listener, metrics);
-        this.incoming = new IncomingSnapshots(stateMachine, space, environment.transport(), listener);
+        this.incoming = new IncomingSnapshots(stateMachine, space, environment.transport(), listener, config);
         this.loop = environment.newLoop("raft-snapshots", new FailStop(this, onFailure));
     }
 
@@ -143,7 +143,7 @@ final class SnapshotLoop<R> implements LoopBody {
             return outgoing.run(now);
         }
         workOnState(now);
-        return Math.min(outgoing.run(now), outgoing.takeAt());
+        return Math.min(Math.min(outgoing.run(now), outgoing.takeAt()), incoming.endIfAbandoned(now));
     }
 
     /** Does at most one of the two per turn, so that incoming messages do not wait for both. */
@@ -162,8 +162,8 @@ final class SnapshotLoop<R> implements LoopBody {
 
     private void handle(SnapshotPart part, long now) {
         switch (part) {
-            case SnapshotPart.Offer offer -> incoming.offered(offer);
-            case SnapshotPart.Chunk chunk -> incoming.add(chunk);
+            case SnapshotPart.Offer offer -> incoming.offered(offer, now);
+            case SnapshotPart.Chunk chunk -> incoming.add(chunk, now);
             case SnapshotPart.Progress progress -> outgoing.progress(progress, now);
             case SnapshotPart.Declined declined -> outgoing.declined(declined, now);
         }

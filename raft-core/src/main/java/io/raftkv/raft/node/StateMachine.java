@@ -82,8 +82,8 @@ public interface StateMachine<R> {
      * Starts to receive a snapshot from another server, or resumes the transfer if the manifest is the same. An
      * unfinished or uninstalled snapshot with another manifest is deleted.
      *
-     * @throws NoSpaceException if the disk has no room to install it; the leader offers it again later. The node has
-     *     already checked that there is room for its bytes
+     * @throws NoSpaceException if the disk has no room to install it; the leader offers it again later. The node
+     *     itself checks that there is room for its bytes
      */
     SnapshotReceiver receive(SnapshotManifest manifest);
 

@@ -57,6 +57,17 @@ public final class FreeSpace {
         return hasRoomFor(bytes - reserveBytes);
     }
 
+    /**
+     * Whether this many bytes of a snapshot fit. They may use half of the reserve, because a follower that is full and
+     * far behind learns of deletions only from a snapshot. Any thread may call it. It asks the file system, because a
+     * transfer can fill the reserve between two measurements.
+     *
+     * @throws StorageException if the file system does not answer
+     */
+    public boolean hasRoomForSnapshot(long bytes) {
+        return bytes <= askForUsableBytes() - reserveBytes / 2;
+    }
+
     /** How much space is left, and what to do, for the operator. Any thread may call it. */
     public String describe() {
         return "the disk of data directory " + disk.describe() + " has " + usableBytes / MIB

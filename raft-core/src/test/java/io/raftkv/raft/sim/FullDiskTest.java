@@ -120,18 +120,38 @@ class FullDiskTest {
     }
 
     @Test
-    void transferStopsIfTheDiskFillsUpAfterTheOffer() {
+    void transferStopsWhenTheDiskFillsUpAndResumesWhenTheRestFits() {
         var cluster = cluster(3);
+        long behind = beginTransfer(cluster);
+        var journal = journals.get(behind);
+        int missing = journal.arriving.remaining();
+        cluster.disk(behind).leaveRoomFor(RESERVE_BYTES / 2 + missing - 1);
+        simulation.runFor(Duration.ofSeconds(30));
+        assertThat(journal.arriving.remaining()).isEqualTo(missing);
+
+        cluster.disk(behind).leaveRoomFor(RESERVE_BYTES / 2 + missing);
+        assertThat(simulation.runUntil(() -> !journal.arriving.hasRemaining(), Duration.ofSeconds(30)))
+                .isTrue();
+    }
+
+    @Test
+    void abandonedTransferIsClosed() {
+        var cluster = cluster(3);
+        long behind = beginTransfer(cluster);
+        cluster.ids().stream().filter(id -> id != behind).forEach(cluster::crash);
+        simulation.runFor(Duration.ofSeconds(50));
+        assertThat(journals.get(behind).isReceiving).isTrue();
+        simulation.runFor(Duration.ofSeconds(20));
+        assertThat(journals.get(behind).isReceiving).isFalse();
+    }
+
+    /** Returns a follower that has received a part of a snapshot. */
+    private long beginTransfer(SimulatedCluster<Long> cluster) {
         long behind = leaveBehindTheLog(cluster);
         cluster.restart(behind);
-        journals.get(behind).beforeSnapshot = () -> cluster.disk(behind).leaveRoomFor(RESERVE_BYTES / 2);
-        simulation.runFor(Duration.ofMinutes(1));
-        assertThat(journals.get(behind).commandIds()).isEmpty();
-
-        journals.get(behind).beforeSnapshot = () -> {};
-        cluster.disk(behind).repair();
-        simulation.runFor(Duration.ofMinutes(1));
-        assertThat(journals.get(behind).commandIds()).hasSize(WRITES);
+        assertThat(simulation.runUntil(() -> journals.get(behind).arriving.position() > 1024, Duration.ofSeconds(10)))
+                .isTrue();
+        return behind;
     }
 
     private void refuse() {

@@ -10,6 +10,7 @@ import io.raftkv.raft.snapshot.SnapshotReceiver;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine that remembers every command that it applied, and answers each with its index. A crash takes it back to the
@@ -25,6 +26,13 @@ final class Journal implements StateMachine<Long> {
 
     /** A snapshot that was received whole, as bytes; empty when there is none. */
     private byte[] received;
+
+    private @Nullable SnapshotManifest begun;
+
+    /** What has arrived of that snapshot. */
+    ByteBuffer arriving = ByteBuffer.allocate(0);
+
+    boolean isReceiving;
 
     /** Runs before a snapshot is taken or received, and may throw. */
     Runnable beforeSnapshot = () -> {};
@@ -100,7 +108,11 @@ final class Journal implements StateMachine<Long> {
     public SnapshotReceiver receive(SnapshotManifest manifest) {
         beforeSnapshot.run();
         received = new byte[0];
-        var arriving = ByteBuffer.allocate((int) manifest.totalBytes());
+        if (!manifest.equals(begun)) {
+            begun = manifest;
+            arriving = ByteBuffer.allocate((int) manifest.totalBytes());
+        }
+        isReceiving = true;
         return new SnapshotReceiver() {
             @Override
             public long offset() {
@@ -118,7 +130,9 @@ final class Journal implements StateMachine<Long> {
             }
 
             @Override
-            public void close() {}
+            public void close() {
+                isReceiving = false;
+            }
         };
     }
 

@@ -33,32 +33,43 @@ final class InboxSpace {
      */
     SnapshotReceiver receive(SnapshotInbox inbox, SnapshotManifest manifest) {
         var receiver = inbox.receive(manifest); // first, because it deletes another snapshot, or resumes this one
-        long bytes = (1 + INSTALLED_BYTES_PER_BYTE) * manifest.totalBytes() - receiver.offset();
+        long bytes = bytesNeeded(manifest, receiver);
         try {
             reserve(bytes);
         } catch (RuntimeException e) {
             receiver.close();
             throw e;
         }
-        return new Reserving(receiver, bytes);
+        return new Reserving(manifest, receiver, bytes);
+    }
+
+    private static long bytesNeeded(SnapshotManifest manifest, SnapshotReceiver receiver) {
+        return (1 + INSTALLED_BYTES_PER_BYTE) * manifest.totalBytes() - receiver.offset();
     }
 
     private synchronized void reserve(long bytes) {
-        long free = freeBytes.getAsLong();
-        long needed = bytes + FullMerge.LEFT_FREE_BYTES;
-        if (free - reservedBytes < needed) {
-            throw new NoSpaceException("receiving and installing it needs " + (needed >> 20) + " MiB, but the disk has "
-                    + (free >> 20) + " MiB left, of which other keyspaces need " + (reservedBytes >> 20)
-                    + " MiB for their snapshots");
-        }
+        requireRoom(bytes, reservedBytes);
         reservedBytes += bytes;
     }
 
+    private void requireRoom(long bytes, long ofOthers) {
+        long free = freeBytes.getAsLong();
+        long needed = bytes + FullMerge.LEFT_FREE_BYTES;
+        if (free - ofOthers < needed) {
+            throw new NoSpaceException("receiving and installing it needs " + (needed >> 20) + " MiB, but the disk has "
+                    + (free >> 20) + " MiB left"
+                    + (ofOthers == 0 ? "" : ", and the snapshots of other keyspaces need " + (ofOthers >> 20) + " MiB")
+                    + ". Free some space, or enlarge the disk");
+        }
+    }
+
     private final class Reserving implements SnapshotReceiver {
+        private final SnapshotManifest manifest;
         private final SnapshotReceiver receiver;
         private long bytes;
 
-        Reserving(SnapshotReceiver receiver, long bytes) {
+        Reserving(SnapshotManifest manifest, SnapshotReceiver receiver, long bytes) {
+            this.manifest = manifest;
             this.receiver = receiver;
             this.bytes = bytes;
         }
@@ -70,6 +81,7 @@ final class InboxSpace {
 
         @Override
         public void write(ByteBuffer data) {
+            requireRoom(bytesNeeded(manifest, receiver), 0); // puts and merges do not know of the reservation
             receiver.write(data);
         }
 

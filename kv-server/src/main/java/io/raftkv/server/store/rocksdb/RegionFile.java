@@ -35,7 +35,9 @@ final class RegionFile {
     private static final int TRANSACTION_BYTES = 128 << 10;
 
     /** Small files may use a part of the log's reserve, so that followers catch up even while puts are refused. */
-    private static final long LEAST_FREE_BYTES = 48L << 20;
+    private static final long LEAST_FREE_BYTES = 40L << 20;
+
+    private static final long SMALL_FILE_BYTES = 8L << 20;
 
     private RegionFile() {}
 
@@ -45,7 +47,7 @@ final class RegionFile {
      * @throws NoSpaceException before the file takes the space that the log needs
      */
     static void write(ReadView state, Path file) throws IOException {
-        requireRoom(file, LEAST_FREE_BYTES);
+        requireRoom(file, 0);
         try (var raw = Files.newOutputStream(file);
                 var output = new BufferedOutputStream(new Compressor(raw, file), BUFFER_BYTES)) {
             ContentsFile.write(state, output);
@@ -80,17 +82,18 @@ final class RegionFile {
         }
     }
 
-    private static void requireRoom(Path file, long bytes) {
+    private static void requireRoom(Path file, long writtenBytes) {
+        long bytes = writtenBytes < SMALL_FILE_BYTES ? LEAST_FREE_BYTES : SpaceLimit.LEFT_FREE_BYTES;
         Path directory = Objects.requireNonNull(file.getParent());
         if (SpaceLimit.freeBytes(directory) < bytes) {
             throw new NoSpaceException("the copy of the keyspace in " + directory + " would leave less than "
-                    + (bytes >> 20) + " MiB on the disk");
+                    + (bytes >> 20) + " MiB on the disk. Free some space, or enlarge the disk");
         }
     }
 
     /** Compresses quickly, and watches the free space. */
     private static final class Compressor extends GZIPOutputStream {
-        private static final long CHECK_EVERY_BYTES = 8L << 20;
+        private static final long CHECK_EVERY_BYTES = 1L << 20;
 
         private final Path file;
         private long checkAt = CHECK_EVERY_BYTES;
@@ -106,7 +109,7 @@ final class RegionFile {
             super.deflate();
             if (def.getBytesWritten() >= checkAt) {
                 checkAt += CHECK_EVERY_BYTES;
-                requireRoom(file, SpaceLimit.LEFT_FREE_BYTES);
+                requireRoom(file, def.getBytesWritten());
             }
         }
     }
