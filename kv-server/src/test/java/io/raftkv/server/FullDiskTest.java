@@ -21,7 +21,7 @@ import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.StatusRequest;
 import io.raftkv.raft.snapshot.SnapshotFile;
 import io.raftkv.raft.snapshot.SnapshotManifest;
-import io.raftkv.raft.storage.NoSpaceException;
+import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.rocksdb.SharedRocks;
@@ -120,7 +120,7 @@ class FullDiskTest {
             }
             store.flush();
             long before = free();
-            assertThatThrownBy(() -> store.snapshot(1, view -> 1)).isInstanceOf(NoSpaceException.class);
+            assertThatThrownBy(() -> store.snapshot(1, view -> 1)).isInstanceOf(StorageException.NoSpace.class);
             assertThat(free()).isGreaterThanOrEqualTo(before - 1);
 
             assertThat(run("mount", "-o", "remount,size=" + 2 * DISK_BYTES, directory.toString()))
@@ -140,13 +140,14 @@ class FullDiskTest {
             try (var receiver = first.receive(manifest)) {
                 assertThat(receiver.offset()).isZero();
                 assertThatThrownBy(() -> second.receive(manifest))
-                        .isInstanceOf(NoSpaceException.class)
+                        .isInstanceOf(StorageException.NoSpace.class)
                         .hasMessageContainingAll("needs 98 MiB", "other keyspaces need 90 MiB");
             }
             try (var receiver = second.receive(manifest)) {
                 receiver.write(ByteBuffer.allocate(VALUE_BYTES));
                 Files.write(directory.resolve("other"), new byte[70 * VALUE_BYTES]);
-                assertThatThrownBy(() -> receiver.write(ByteBuffer.allocate(1))).isInstanceOf(NoSpaceException.class);
+                assertThatThrownBy(() -> receiver.write(ByteBuffer.allocate(1)))
+                        .isInstanceOf(StorageException.NoSpace.class);
             }
         }
     }

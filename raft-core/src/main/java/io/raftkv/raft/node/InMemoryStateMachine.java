@@ -8,7 +8,6 @@ import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.CheckedFile;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
 import java.io.ByteArrayInputStream;
@@ -170,7 +169,7 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
     private void requireRoomFor(long bytes) {
         try {
             if (disk.usableBytes() < bytes) {
-                throw new NoSpaceException(
+                throw new StorageException.NoSpace(
                         "receiving and installing it needs " + bytes + " bytes, but the disk of data directory "
                                 + disk.describe() + " has fewer left. Free some space, or enlarge the disk");
             }

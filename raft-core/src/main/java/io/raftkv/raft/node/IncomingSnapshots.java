@@ -4,7 +4,7 @@ import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
 import io.raftkv.raft.storage.FreeSpace;
-import io.raftkv.raft.storage.NoSpaceException;
+import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,7 +91,7 @@ final class IncomingSnapshots {
                 current = new Incoming(offer, stateMachine.receive(offer.manifest()));
                 incoming = current;
                 requireRoomFor(current.missingBytes());
-            } catch (NoSpaceException full) {
+            } catch (StorageException.NoSpace full) {
                 declineForSpace(offer, full);
                 return;
             }
@@ -117,11 +117,11 @@ final class IncomingSnapshots {
 
     private void requireRoomFor(long bytes) {
         if (!space.hasRoomForSnapshot(bytes)) {
-            throw new NoSpaceException(space.describe());
+            throw new StorageException.NoSpace(space.describe());
         }
     }
 
-    private void declineForSpace(SnapshotPart.Offer offer, NoSpaceException full) {
+    private void declineForSpace(SnapshotPart.Offer offer, StorageException.NoSpace full) {
         close();
         long bytes = offer.manifest().totalBytes();
         LOG.warn("cannot receive a snapshot of {} bytes: {}", bytes, full.getMessage());
@@ -143,7 +143,7 @@ final class IncomingSnapshots {
             try {
                 requireRoomFor(current.missingBytes()); // something else may have filled the disk since the offer
                 receiver.write(chunk.data().duplicate());
-            } catch (NoSpaceException full) {
+            } catch (StorageException.NoSpace full) {
                 declineForSpace(current.offer(), full);
                 return;
             }

@@ -5,7 +5,7 @@ import io.raftkv.raft.core.InstallSnapshot;
 import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
-import io.raftkv.raft.storage.NoSpaceException;
+import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -99,7 +99,7 @@ final class OutgoingSnapshots {
                 listener.report(new Input.SnapshotTaken(latest(now).manifest().lastIncludedIndex()));
             }
             isPostponed = false;
-        } catch (NoSpaceException full) {
+        } catch (StorageException.NoSpace full) {
             if (!isPostponed) {
                 LOG.warn(
                         "cannot take a snapshot for a follower that is behind, will keep trying: {}",

@@ -4,7 +4,7 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
-import io.raftkv.raft.storage.NoSpaceException;
+import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -20,7 +20,7 @@ import java.util.function.IntPredicate;
  * <p>Two loops of the node call it. The applier calls {@link #apply} and {@link #install}. The snapshot loop calls
  * {@link #persist}, {@link #snapshot} and {@link #receive}, possibly while the applier is applying. No method is called
  * twice at the same time. If one throws, the node stops, because a state machine that skipped a command would differ
- * from the others for ever. The one exception is a {@link NoSpaceException} where it is listed.
+ * from the others for ever. The one exception is a {@link StorageException.NoSpace} where it is listed.
  *
  * @param <R> the result of a command for the client that proposed it
  */
@@ -74,7 +74,7 @@ public interface StateMachine<R> {
      * Captures the state at some moment during this call, between two batches of commands.
      *
      * @return the state, which contains at least one command; the node closes it after it was sent
-     * @throws NoSpaceException if the disk has no room for it; the node asks again later
+     * @throws StorageException.NoSpace if the disk has no room for it; the node asks again later
      */
     Snapshot snapshot();
 
@@ -82,7 +82,7 @@ public interface StateMachine<R> {
      * Starts to receive a snapshot from another server, or resumes the transfer if the manifest is the same. An
      * unfinished or uninstalled snapshot with another manifest is deleted.
      *
-     * @throws NoSpaceException if the disk has no room to install it; the leader offers it again later. The node
+     * @throws StorageException.NoSpace if the disk has no room to install it; the leader offers it again later. The node
      *     itself checks that there is room for its bytes
      */
     SnapshotReceiver receive(SnapshotManifest manifest);

@@ -2,8 +2,8 @@ package io.raftkv.raft.storage;
 
 /**
  * The storage cannot continue: the disk failed, a file is damaged, or the directory belongs to another server. The
- * message says what happened, in which file, and what to do. The server must stop, except after a
- * {@link NoSpaceException}.
+ * message says what happened, in which file, and what to do. The server must stop, except after
+ * {@link NoSpace}.
  */
 public class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -41,5 +41,18 @@ public class StorageException extends RuntimeException {
     /** Whether it is certain that data is damaged or missing. Otherwise it may be intact, and only out of reach. */
     public boolean isLostData() {
         return isLostData || (getCause() instanceof StorageException earlier && earlier.isLostData());
+    }
+
+    /**
+     * There is too little disk space for a snapshot, and no state was changed. Thrown by a state machine that is asked to
+     * take or to receive one, it does not stop the server: the snapshot is tried again later.
+     */
+    public static final class NoSpace extends StorageException {
+        private static final long serialVersionUID = 1;
+
+        /** The message says what is missing, and what to do. */
+        public NoSpace(String message) {
+            super(message);
+        }
     }
 }

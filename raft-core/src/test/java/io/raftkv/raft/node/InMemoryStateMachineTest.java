@@ -13,7 +13,6 @@ import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FaultyDisk;
 import io.raftkv.raft.storage.NioDisk;
-import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.storage.StorageException;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -274,7 +273,7 @@ class InMemoryStateMachineTest {
         var manifest = snapshotUpTo(20).manifest();
         disk.leaveRoomFor(2 * manifest.totalBytes() - 1);
 
-        assertThatThrownBy(() -> server.machine.receive(manifest)).isInstanceOf(NoSpaceException.class);
+        assertThatThrownBy(() -> server.machine.receive(manifest)).isInstanceOf(StorageException.NoSpace.class);
     }
 
     @Test

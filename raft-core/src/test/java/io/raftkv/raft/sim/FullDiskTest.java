@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNodeConfig;
-import io.raftkv.raft.storage.NoSpaceException;
+import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -156,7 +156,7 @@ class FullDiskTest {
 
     private void refuse() {
         refusals++;
-        throw new NoSpaceException("too large");
+        throw new StorageException.NoSpace("too large");
     }
 
     /** Stops a follower, and lets the others discard entries that it lacks. Returns its id. */

@@ -2,8 +2,8 @@ package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
-import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.storage.SnapshotInbox;
+import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
 
@@ -29,7 +29,7 @@ final class InboxSpace {
      * Like {@link SnapshotInbox#receive}. The space stays reserved until the receiver is closed, which is after the
      * installation.
      *
-     * @throws NoSpaceException if the snapshot does not fit beside those that other stores are receiving
+     * @throws StorageException.NoSpace if the snapshot does not fit beside those that other stores are receiving
      */
     SnapshotReceiver receive(SnapshotInbox inbox, SnapshotManifest manifest) {
         var receiver = inbox.receive(manifest); // first, because it deletes another snapshot, or resumes this one
@@ -56,7 +56,8 @@ final class InboxSpace {
         long free = freeBytes.getAsLong();
         long needed = bytes + FullMerge.LEFT_FREE_BYTES;
         if (free - ofOthers < needed) {
-            throw new NoSpaceException("receiving and installing it needs " + (needed >> 20) + " MiB, but the disk has "
+            throw new StorageException.NoSpace("receiving and installing it needs " + (needed >> 20)
+                    + " MiB, but the disk has "
                     + (free >> 20) + " MiB left"
                     + (ofOthers == 0 ? "" : ", and the snapshots of other keyspaces need " + (ofOthers >> 20) + " MiB")
                     + ". Free some space, or enlarge the disk");

@@ -1,7 +1,6 @@
 package io.raftkv.server.store.rocksdb;
 
 import io.raftkv.raft.storage.FileTrouble;
-import io.raftkv.raft.storage.NoSpaceException;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.ContentsFile;
 import io.raftkv.server.store.DamagedStoreException;
@@ -44,7 +43,7 @@ final class RegionFile {
     /**
      * Writes a state into a new file.
      *
-     * @throws NoSpaceException before the file takes the space that the log needs
+     * @throws StorageException.NoSpace before the file takes the space that the log needs
      */
     static void write(ReadView state, Path file) throws IOException {
         requireRoom(file, 0);
@@ -86,7 +85,7 @@ final class RegionFile {
         long bytes = writtenBytes < SMALL_FILE_BYTES ? LEAST_FREE_BYTES : SpaceLimit.LEFT_FREE_BYTES;
         Path directory = Objects.requireNonNull(file.getParent());
         if (SpaceLimit.freeBytes(directory) < bytes) {
-            throw new NoSpaceException("the copy of the keyspace in " + directory + " would leave less than "
+            throw new StorageException.NoSpace("the copy of the keyspace in " + directory + " would leave less than "
                     + (bytes >> 20) + " MiB on the disk. Free some space, or enlarge the disk");
         }
     }
