@@ -8,6 +8,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -20,6 +22,9 @@ public final class Proxy implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+    /** A loop that is busy when it is shut down leaves its channels open, so they are closed before. */
+    private final ChannelGroup channels = new DefaultChannelGroup(loops.next(), /* stayClosed= */ true);
 
     /**
      * Starts to listen.
@@ -50,10 +55,11 @@ public final class Proxy implements AutoCloseable {
             throw new IllegalStateException(
                     "cannot listen on " + listen + " for the proxy: " + bound.cause(), bound.cause());
         }
+        channels.add(bound.channel());
         return (InetSocketAddress) bound.channel().localAddress();
     }
 
-    private static void passOn(Channel accepted, InetSocketAddress target, Wire there, Wire back) {
+    private void passOn(Channel accepted, InetSocketAddress target, Wire there, Wire back) {
         var connected = new Bootstrap()
                 .group(accepted.eventLoop())
                 .channel(NioSocketChannel.class)
@@ -62,6 +68,8 @@ public final class Proxy implements AutoCloseable {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .handler(NOTHING_YET)
                 .connect(target);
+        channels.add(accepted);
+        channels.add(connected.channel());
         connected.addListener(outcome -> {
             Channel other = connected.channel();
             if (!outcome.isSuccess() || !accepted.isActive()) {
@@ -85,6 +93,9 @@ public final class Proxy implements AutoCloseable {
 
     @Override
     public void close() {
+        if (!loops.isShuttingDown()) {
+            channels.close().awaitUninterruptibly();
+        }
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.sim.LinkConditions;
+import io.raftkv.server.process.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,6 +48,28 @@ class ProxyTest {
         server.close();
         target.close();
         proxy.close();
+    }
+
+    /** Many times, because the proxy's thread has to be busy at that moment. */
+    @Test
+    void closedProxyFreesItsPort() throws IOException {
+        var loopback = InetAddress.getLoopbackAddress();
+        int port = FreePorts.pick(1).getFirst();
+        try (var target = new ServerSocket(0, 1, loopback)) {
+            for (int i = 0; i < 200; i++) {
+                try (var again = new Proxy()) {
+                    var address = again.open(
+                            new InetSocketAddress(loopback, port),
+                            new InetSocketAddress(loopback, target.getLocalPort()),
+                            new Wire(),
+                            new Wire());
+                    assertThat(address.getPort()).isEqualTo(port);
+                    if (i % 2 == 0) {
+                        new Socket(loopback, port).close();
+                    }
+                }
+            }
+        }
     }
 
     @Test
