@@ -61,7 +61,7 @@ final class IncomingSnapshots {
         this.space = space;
         this.transport = transport;
         this.listener = listener;
-        this.patienceNanos = OutgoingSnapshots.KEPT_FOR * config.giveUpAfter().toNanos();
+        this.patienceNanos = OutgoingSnapshots.keptNanos(config);
     }
 
     /** Another server offers a snapshot. */

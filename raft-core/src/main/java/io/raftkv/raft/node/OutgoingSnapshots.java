@@ -7,6 +7,7 @@ import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -27,7 +28,10 @@ final class OutgoingSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingSnapshots.class);
 
     /** How long an unused snapshot is kept, as a multiple of {@code giveUpAfter}. */
-    static final long KEPT_FOR = 6;
+    private static final long KEPT_FOR = 6;
+
+    /** A longer time might overflow a deadline. */
+    private static final long YEAR_NANOS = Duration.ofDays(365).toNanos();
 
     /** An attempt to take a snapshot may write much before the disk is full, so the pause is this many times as long. */
     private static final long PAUSE_PER_ATTEMPT = 10;
@@ -69,6 +73,11 @@ final class OutgoingSnapshots {
         this.clock = environment::nanoTime;
         this.listener = listener;
         this.metrics = metrics;
+    }
+
+    /** How long a leader keeps an unused snapshot, and so how long a transfer can be resumed. */
+    static long keptNanos(RaftNodeConfig.Snapshots config) {
+        return KEPT_FOR * Math.min(config.giveUpAfter().toNanos(), YEAR_NANOS);
     }
 
     /**
@@ -184,7 +193,7 @@ final class OutgoingSnapshots {
         }
         open.removeIf(this::closeIfUnused);
         if (taken != null && outgoing.isEmpty()) {
-            long closeAt = takenUsedAt + KEPT_FOR * config.giveUpAfter().toNanos();
+            long closeAt = takenUsedAt + keptNanos(config);
             if (now >= closeAt) {
                 retireTaken();
             } else {

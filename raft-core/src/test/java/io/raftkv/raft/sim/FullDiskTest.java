@@ -27,6 +27,7 @@ class FullDiskTest {
     private final Simulation simulation = new Simulation(1);
     private final Map<Long, Journal> journals = new HashMap<>();
     private int refusals;
+    private Duration giveUpAfter = Duration.ofSeconds(10);
 
     @Test
     void diskThatFilledUpSlowlyTakesWritesAgainWhenThereIsRoom() {
@@ -145,6 +146,14 @@ class FullDiskTest {
         assertThat(journals.get(behind).isReceiving).isFalse();
     }
 
+    @Test
+    void transferThatIsNeverGivenUpDoesNotCountAsAbandoned() {
+        giveUpAfter = Duration.ofDays(60 * 365);
+        long behind = beginTransfer(cluster(3));
+        simulation.runFor(Duration.ofSeconds(20));
+        assertThat(journals.get(behind).commandIds()).hasSize(WRITES);
+    }
+
     /** Returns a follower that has received a part of a snapshot. */
     private long beginTransfer(SimulatedCluster<Long> cluster) {
         long behind = leaveBehindTheLog(cluster);
@@ -176,7 +185,7 @@ class FullDiskTest {
 
     private SimulatedCluster<Long> cluster(int size) {
         // A transfer of the journal takes a few seconds.
-        var slowly = new RaftNodeConfig.Snapshots(256, 256, 1024, Duration.ofSeconds(10), 1 << 30);
+        var slowly = new RaftNodeConfig.Snapshots(256, 256, 1024, giveUpAfter, 1 << 30);
         var cluster = new SimulatedCluster<>(
                 simulation,
                 size,
