@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * <p>Without room, the server refuses its clients' writes and transfers its leadership. It still accepts entries from a
  * leader, which has already accepted them itself, and may use the first quarter of the storage's reserve for them.
  * Commands that free space, or that are needed to free space, may use three quarters, because a state machine that
- * writes its state to disk may just have used half of the reserve. The rest is for writes that cannot be refused. When
- * there is room again, the server accepts everything again without any action by the operator.
+ * writes its state to disk, or a snapshot from the leader, may just have used half of the reserve. The rest is for
+ * writes that cannot be refused. When there is room again, the server accepts everything again without any action by
+ * the operator.
  */
 final class DiskSpace {
 

@@ -9,7 +9,7 @@ import java.io.IOException;
  * refused: term and vote, truncations, snapshots, and whatever the operator needs to free space.
  *
  * <p>The file system is asked once a second, and more often only while the log grows fast or after a refusal. In
- * between, the growth of the log is subtracted.
+ * between, the growth of the log is subtracted. Only {@link #hasRoomForSnapshot} asks each time.
  */
 @Internal
 public final class FreeSpace {
