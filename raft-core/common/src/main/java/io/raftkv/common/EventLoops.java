@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -14,6 +15,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -119,10 +122,27 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
 
     /** Closes all sockets and stops the threads. Returns when they have stopped, or after a short timeout. */
     public void close() {
+        Stream.of(acceptors, workers).distinct().forEach(group -> group.forEach(EventLoops::closeSocketsAtEnd));
         var stopping = Stream.of(acceptors, workers)
                 .distinct()
                 .map(group -> group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS))
                 .toList();
         stopping.forEach(stopped -> stopped.awaitUninterruptibly(2 * STOP_MILLIS));
+    }
+
+    /** Netty leaves the sockets of a thread open if that thread is running tasks when it is told to stop. */
+    private static void closeSocketsAtEnd(EventExecutor thread) {
+        if (thread instanceof SingleThreadEventLoop loop) {
+            try {
+                loop.addShutdownHook(() -> {
+                    var sockets = new ArrayList<Channel>();
+                    loop.registeredChannelsIterator().forEachRemaining(sockets::add);
+                    // Past the handlers, which could delay it to say goodbye.
+                    sockets.forEach(socket -> socket.unsafe().close(socket.voidPromise()));
+                });
+            } catch (RejectedExecutionException hasStopped) {
+                // An earlier call has closed them.
+            }
+        }
     }
 }
