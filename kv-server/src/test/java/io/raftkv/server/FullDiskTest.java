@@ -43,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A member whose disk is full reports it, refuses requests that need space, and lets clients free some. Needs root on
@@ -102,6 +104,31 @@ class FullDiskTest {
 
                 assertThat(free()).isGreaterThan(before + 30);
                 await().ignoreExceptions().until(() -> large.put("after", "") != null);
+            }
+        }
+    }
+
+    /** The two followers share the small disk, so they are full at the same time. */
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "events"})
+    void clientsCanMakeRoomWhenOnlyTheLeaderHasAny(String keyspace, @TempDir Path large) throws Exception {
+        assertThat(run("mount", "-o", "remount,size=" + 3 * DISK_BYTES, directory.toString()))
+                .isZero();
+        try (var cluster = new OperatedCluster(directory, 3)) {
+            Files.createSymbolicLink(cluster.data(1), large);
+            cluster.start(1, 2, 3);
+            cluster.kvctl(1, "keyspace add events").ok();
+            try (var client = cluster.client(1, keyspace)) {
+                client.put("small", "value");
+                var filler = directory.resolve("filler");
+                Files.write(filler, new byte[(int) ((free() - 40) * MIB)]);
+                await().untilAsserted(() ->
+                        assertThatThrownBy(() -> client.put("small", "value")).hasMessageContaining("space exceeded"));
+
+                await().ignoreExceptions().until(() -> client.delete(Delete.of(KeyRange.all())) != null);
+
+                Files.delete(filler);
+                await().ignoreExceptions().until(() -> client.put("after", "") != null);
             }
         }
     }

@@ -101,7 +101,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         this.log = hosting.log();
         this.pacing = hosting.pacing();
         this.maxBytesPerFsync = APPENDS_PER_FSYNC * config.raft().windows().maxAppendBytes();
-        this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config);
+        this.space = new DiskSpace(storage.freeSpace(), stateMachine::mayUseReserve, config, raft, environment);
         this.writer = new LogWriter(storage, log, maxBytesPerFsync, environment, raft.self(), this, onFailure);
         this.unfinishedWrites = new UnfinishedWrites(writer::submit);
         this.acks = new AckPolicy(config.raft().heartbeatInterval(), environment.transport()::send);
@@ -203,7 +203,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     /** Why writes are refused for lack of disk space; empty while they are accepted. */
     String diskShortage() {
-        return space.takesWrites() ? "" : space.describe();
+        return space.shortage();
     }
 
     /** See {@link RaftNode#entriesBehind()}. */
@@ -316,7 +316,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         if (!quiesces && now >= raft.nextDeadline()) {
             step(new Input.Tick());
         }
-        if (!quiesces && space.isTimeToHandOver(now, raft.isLeader())) {
+        if (!quiesces && space.isTimeToHandOver(now)) {
             step(new Input.TransferRequested(0));
         }
         switch (leadership.observe()) {

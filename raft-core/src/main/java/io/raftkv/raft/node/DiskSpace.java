@@ -1,5 +1,7 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.core.AppendEntriesResponse;
+import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.ForwardedProposals;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
  * writes its state to disk, or a snapshot from the leader, may just have used half of the reserve. The rest is for
  * writes that cannot be refused. When there is room again, the server accepts everything again without any action by
  * the operator.
+ *
+ * <p>A server that has room refuses the same writes if {@link FullPeers} would keep them from being committed.
  */
 final class DiskSpace {
 
@@ -32,8 +36,9 @@ final class DiskSpace {
     private static final long TRIES_LEFT_OUT = 15;
 
     private final FreeSpace space;
+    private final FullPeers peers;
     private final Predicate<ByteBuffer> mayUseReserve;
-    private final long self;
+    private final Raft raft;
     private final long reserveBytes;
 
     /** How many bytes must be free for any write to be accepted. */
@@ -42,47 +47,75 @@ final class DiskSpace {
     /** How often a leader without room tries to transfer its leadership. */
     private final long handOverEveryNanos;
 
-    private boolean tookWrites = true;
+    private boolean hadRoom = true;
+    private boolean lackedMajority;
     private boolean ledWithoutRoom;
     private long handOverAt;
 
     /** @param mayUseReserve whether a command is accepted while others are refused */
-    DiskSpace(FreeSpace space, Predicate<ByteBuffer> mayUseReserve, RaftNodeConfig config) {
+    DiskSpace(FreeSpace space, Predicate<ByteBuffer> mayUseReserve, RaftNodeConfig config, Raft raft, Environment environment) {
         this.space = space;
+        this.peers = new FullPeers(raft, environment);
         this.mayUseReserve = mayUseReserve;
-        this.self = config.raft().self();
+        this.raft = raft;
         this.reserveBytes = config.storage().reserveBytes();
         this.neededBytes = config.raft().windows().maxAppendBytes();
         this.handOverEveryNanos = 2 * config.raft().electionTimeout().toNanos();
     }
 
-    /** Whether there is room for any write. Any thread may call it. */
-    boolean takesWrites() {
+    /** Whether this server's own disk has room for any write. Any thread may call it. */
+    boolean hasRoom() {
         return space.hasRoomFor(neededBytes);
+    }
+
+    /** Whether there is room for any write, here and on the servers that must store it too. */
+    boolean takesWrites() {
+        return hasRoom() && !peers.preventWrites();
     }
 
     /** Whether there is room for this command of a client. */
     boolean takes(ByteBuffer command) {
-        return takesWrites() || (space.hasRoomFor(neededBytes, reserveBytes / 4 * 3) && mayUseReserve.test(command));
+        return takesWrites() || (hasRoomToFreeSpace() && mayUseReserve.test(command));
     }
 
-    private boolean takes(List<LogEntry> entries) {
+    private boolean hasRoomToFreeSpace() {
+        return space.hasRoomFor(neededBytes, reserveBytes / 4 * 3);
+    }
+
+    private boolean takes(AppendEntries request) {
+        List<LogEntry> entries = request.entries();
         return space.hasRoomFor(neededBytes, reserveBytes / 4)
-                || entries.stream().allMatch(entry -> entry.type() != EntryType.COMMAND || takes(entry.payload()));
+                || entries.stream().allMatch(entry -> entry.type() != EntryType.COMMAND || takes(entry.payload()))
+                || (hasRoomToFreeSpace() && hasLastWritesOfLeader(request));
     }
 
     /**
-     * The part of a peer's message that there is room for, or null if there is none. The rest is dropped, as if the
-     * network had lost it. A leader resends its entries; a follower that forwarded proposals does not learn their
-     * outcome.
+     * A leader that refuses writes may have taken a few before it knew of the full disks. Nothing can be deleted until they
+     * are committed. For entries that are committed, the leader does not need this server.
+     */
+    private boolean hasLastWritesOfLeader(AppendEntries request) {
+        return peers.preventWrites() && request.entries().getLast().index() > request.leaderCommit();
+    }
+
+    /**
+     * The part of a peer's message that the core gets, or null if there is none. What there is no room for is dropped, as
+     * if the network had lost it. A leader resends its entries; a follower that forwarded proposals does not learn their
+     * outcome. Also exchanges the notices of {@link FullPeers}.
      */
     @Nullable
     Message admit(Message message) {
+        if (peers.takeNotice(message)) {
+            return null;
+        }
         if (takesWrites()) {
             return message;
         }
+        // A follower speaks only of its own disk, or it and its leader would confirm each other for ever.
+        if (raft.isLeader() ? message instanceof AppendEntriesResponse : message instanceof AppendEntries && !hasRoom()) {
+            peers.sendNotice(message);
+        }
         return switch (message) {
-            case AppendEntries request -> takes(request.entries()) ? request : null;
+            case AppendEntries request -> takes(request) ? request : null;
             case ForwardedProposals(long from, long to, long term, var proposals) -> {
                 List<Proposal> taken = proposals.stream()
                         .filter(proposal -> takes(proposal.payload()))
@@ -93,9 +126,14 @@ final class DiskSpace {
         };
     }
 
-    /** How much space is left, and what to do. Any thread may call it. */
+    /** Why writes are refused, and what to do. */
     String describe() {
-        return space.describe();
+        return hasRoom() && peers.preventWrites() ? peers.describe() : space.describe();
+    }
+
+    /** How much space is left here, and what to do; empty while there is room. Any thread may call it. */
+    String shortage() {
+        return hasRoom() ? "" : space.describe();
     }
 
     /**
@@ -105,17 +143,14 @@ final class DiskSpace {
      * <p>The server tries until another one takes over. If the leadership comes back, the peers have no room either.
      * The server then keeps it for a while, because clients that free space need a stable leader.
      */
-    boolean isTimeToHandOver(long now, boolean isLeader) {
-        boolean takesWrites = takesWrites();
-        if (tookWrites && !takesWrites) {
-            LOG.warn("refusing writes, except those that free space: {} server={}", describe(), Long.toHexString(self));
+    boolean isTimeToHandOver(long now) {
+        boolean hasRoom = hasRoom();
+        if (hadRoom && !hasRoom) {
             handOverAt = now;
-        } else if (takesWrites && !tookWrites) {
-            LOG.info("disk has room again, accepting writes server={}", Long.toHexString(self));
         }
-        tookWrites = takesWrites;
-        boolean hasHandedOver = ledWithoutRoom && !isLeader;
-        ledWithoutRoom = isLeader && !takesWrites;
+        logChanges(hasRoom);
+        boolean hasHandedOver = ledWithoutRoom && !raft.isLeader();
+        ledWithoutRoom = raft.isLeader() && !hasRoom;
         if (hasHandedOver) {
             handOverAt = now + TRIES_LEFT_OUT * handOverEveryNanos;
         }
@@ -124,5 +159,22 @@ final class DiskSpace {
             handOverAt = now + handOverEveryNanos;
         }
         return isTime;
+    }
+
+    private void logChanges(boolean hasRoom) {
+        boolean lacksMajority = hasRoom && raft.isLeader() && peers.preventWrites();
+        if ((hadRoom && !hasRoom) || (lacksMajority && !lackedMajority)) {
+            LOG.warn("refusing writes, except those that free space: {} server={}", describe(), self());
+        } else if (hasRoom && !hadRoom) {
+            LOG.info("disk has room again, accepting writes server={}", self());
+        } else if (lackedMajority && !lacksMajority && raft.isLeader()) {
+            LOG.info("a majority has disk space again, accepting writes server={}", self());
+        }
+        hadRoom = hasRoom;
+        lackedMajority = lacksMajority;
+    }
+
+    private String self() {
+        return Long.toHexString(raft.self());
     }
 }

@@ -60,7 +60,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
     }
 
-    /** The disk of this server or of the leader is nearly full. The request had no effect; free some space. */
+    /** The disk of this server, of the leader, or of too many followers is nearly full. The request had no effect; free some space. */
     public static final class DiskFull extends RaftException {
         private static final long serialVersionUID = 1;
 

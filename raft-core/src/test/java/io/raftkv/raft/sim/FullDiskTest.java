@@ -8,11 +8,13 @@ import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What servers do whose disks have filled up, and how they get out of it. */
@@ -55,6 +57,70 @@ class FullDiskTest {
             assertThat(write.exceptionNow()).isInstanceOf(RaftException.DiskFull.class);
             assertThat(makesRoom).isCompleted();
         }
+    }
+
+    /** The followers have too little room for the leader's writes, but enough for what makes room. */
+    @ParameterizedTest
+    @CsvSource({"3, 2, 0", "3, 1, 1", "5, 3, 0", "5, 2, 1", "2, 1, 0"})
+    void allServersRefuseWritesThatNoMajorityCouldStore(int size, int full, int down) {
+        var cluster = cluster(size);
+        var followers = followersOf(cluster);
+        followers.subList(0, full).forEach(id -> cluster.disk(id).leaveRoomFor(RESERVE_BYTES / 2));
+        followers.subList(full, full + down).forEach(cluster::crash);
+        simulation.runFor(Duration.ofSeconds(3));
+        var running = cluster.ids().stream().filter(cluster::isRunning).toList();
+        for (long server : running) {
+            assertThat(answerTo(cluster, server, WRITE).exceptionNow())
+                    .isInstanceOf(RaftException.DiskFull.class)
+                    .hasMessageContaining("Free some space");
+            assertThat(answerTo(cluster, server, MAKES_ROOM)).isCompleted();
+        }
+
+        cluster.disk(followers.getFirst()).repair();
+        simulation.runFor(Duration.ofSeconds(3));
+        assertThat(answerTo(cluster, cluster.leaders().getFirst(), WRITE)).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1", "5, 2"})
+    void fullMinorityPreventsNoWrite(int size, int full) {
+        var cluster = cluster(size);
+        var followers = followersOf(cluster);
+        followers.subList(0, full).forEach(id -> cluster.disk(id).leaveRoomFor(RESERVE_BYTES / 2));
+        for (int i = 0; i < WRITES; i++) {
+            assertThat(answerTo(cluster, followers.getLast(), WRITE)).isCompleted();
+            simulation.runFor(Duration.ofMillis(50));
+        }
+    }
+
+    @Test
+    void writesThatTheLeaderTookBeforeItKnewDoNotBlockWhatMakesRoom() {
+        var cluster = cluster(3);
+        long leader = cluster.leaders().getFirst();
+        followersOf(cluster).forEach(id -> cluster.disk(id).leaveRoomFor(RESERVE_BYTES / 2));
+        followersOf(cluster).forEach(cluster::crash); // so that they measure before the first entry arrives
+        CompletableFuture<Long> write = cluster.node(leader).propose(command(WRITE));
+        simulation.runFor(Duration.ofMillis(10));
+        followersOf(cluster).forEach(cluster::restart);
+        simulation.runFor(Duration.ofSeconds(3));
+        assertThat(write).isCompleted();
+        assertThat(answerTo(cluster, leader, MAKES_ROOM)).isCompleted();
+    }
+
+    @Test
+    void followerThatIsNotNeededKeepsItsReserveForASnapshot() {
+        var cluster = cluster(3);
+        long leader = cluster.leaders().getFirst();
+        var followers = followersOf(cluster);
+        cluster.disk(followers.getFirst()).leaveRoomFor(RESERVE_BYTES / 2);
+        simulation.runFor(Duration.ofSeconds(2));
+        assertThat(answerTo(cluster, leader, WRITE)).isCompleted();
+
+        cluster.disk(followers.getLast()).leaveRoomFor(RESERVE_BYTES / 2);
+        simulation.runFor(Duration.ofSeconds(3));
+        assertThat(answerTo(cluster, leader, MAKES_ROOM)).isCompleted();
+        simulation.runFor(Duration.ofSeconds(3));
+        assertThat(journals.get(followers.getFirst()).commandIds()).isEmpty();
     }
 
     @Test
@@ -198,7 +264,17 @@ class FullDiskTest {
     }
 
     private CompletableFuture<Long> answerTo(SimulatedCluster<Long> cluster, long command) {
-        CompletableFuture<Long> answer = cluster.node(1).propose(command(command));
+        return answerTo(cluster, 1, command);
+    }
+
+    private static List<Long> followersOf(SimulatedCluster<Long> cluster) {
+        return cluster.ids().stream()
+                .filter(id -> !cluster.leaders().contains(id))
+                .toList();
+    }
+
+    private CompletableFuture<Long> answerTo(SimulatedCluster<Long> cluster, long server, long command) {
+        CompletableFuture<Long> answer = cluster.node(server).propose(command(command));
         simulation.runUntil(answer::isDone, Duration.ofSeconds(10));
         return answer;
     }

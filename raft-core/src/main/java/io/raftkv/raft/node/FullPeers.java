@@ -1,0 +1,80 @@
+package io.raftkv.raft.node;
+
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.PeerProgress;
+import io.raftkv.raft.core.ProposalsRefused;
+import io.raftkv.raft.core.Raft;
+import io.raftkv.raft.core.Refusal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The other servers that refuse writes for lack of disk space. A leader must know them even if it has room itself: a write
+ * that no majority can store would stay in its log, ahead of the deletions that could free the space.
+ *
+ * <p>Such a server says so with a notice, which it repeats with each heartbeat, and which counts for an election timeout. The
+ * notice is a {@link ProposalsRefused} without numbers, because the core of an earlier release does nothing with that. Used
+ * only by the consensus loop.
+ */
+final class FullPeers {
+
+    private final Raft raft;
+    private final Environment environment;
+    private final long timeoutNanos;
+
+    /** When each server's last notice arrived, in nanoseconds. Usually empty. */
+    private final Map<Long, Long> noticedAt = new HashMap<>();
+
+    FullPeers(Raft raft, Environment environment) {
+        this.raft = raft;
+        this.environment = environment;
+        this.timeoutNanos = raft.config().electionTimeout().toNanos();
+    }
+
+    /** Tells the sender of a message that this server refuses writes. The notice has the sender's own term, so it deposes nobody. */
+    void sendNotice(Message answered) {
+        environment
+                .transport()
+                .send(new ProposalsRefused(
+                        raft.self(), answered.from(), answered.term(), List.of(), Refusal.TOO_MANY_UNCOMMITTED));
+    }
+
+    /** Returns whether the message is a notice, and remembers it if so. */
+    boolean takeNotice(Message message) {
+        if (message instanceof ProposalsRefused refused && refused.numbers().isEmpty()) {
+            noticedAt.put(refused.from(), environment.nanoTime());
+            return true;
+        }
+        return false;
+    }
+
+    /** Whether this server follows a leader that refuses writes, or leads and would need a full follower for a majority. */
+    boolean preventWrites() {
+        if (noticedAt.isEmpty()) {
+            return false;
+        }
+        long oldest = environment.nanoTime() - timeoutNanos;
+        noticedAt.values().removeIf(time -> time < oldest);
+        if (!raft.isLeader()) {
+            return noticedAt.containsKey(raft.leader());
+        }
+        var able = raft.progress().stream()
+                .filter(peer -> peer.lastContactNanos() >= oldest && peer.state() != PeerProgress.State.SNAPSHOT)
+                .map(PeerProgress::server)
+                .filter(server -> !noticedAt.containsKey(server))
+                .toList();
+        return noticedAt.keySet().stream().anyMatch(raft.configuration()::isVoter)
+                && !raft.configuration().isMajority(server -> server == raft.self() || able.contains(server));
+    }
+
+    /** Why they {@link #preventWrites}, and what to do. */
+    String describe() {
+        String ids = noticedAt.keySet().stream().sorted().map(Long::toHexString).collect(Collectors.joining(", "));
+        String cause = raft.isLeader()
+                ? "no majority can store a write, because these servers have a full disk: " + ids
+                : "the disk of the leader " + Long.toHexString(raft.leader()) + " is full, or those of its followers";
+        return cause + ". Free some space there, or enlarge the disks";
+    }
+}
