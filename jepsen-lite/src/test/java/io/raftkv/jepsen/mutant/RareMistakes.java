@@ -45,6 +45,23 @@ final class RareMistakes {
                             ofServer("store.rocksdb.CurrentFile", "file.force();", ""))
                     .foundBy(4),
             Mutant.of(
+                    "a leader grants a follower's read without a round, although the two are no majority",
+                    Trial.of("register", "deposed-pair.txt").nodes(5),
+                    10,
+                    ofCore(
+                            "core.ReadRounds",
+                            "raft.configuration().isMajority(server -> server == raft.self() || server == read.from())",
+                            "true")),
+            Mutant.of(
+                            "a new leader grants a follower's read before it has committed an entry of its term",
+                            Trial.of("register", "kill-all+slow-link"),
+                            10,
+                            ofCore(
+                                    "core.ReadRounds",
+                                    "isConfirmedBySender(read, raft) && leader.hasCommittedInItsTerm(raft)",
+                                    "isConfirmedBySender(read, raft)"))
+                    .foundBy(2),
+            Mutant.of(
                     "the encoder drops the round of an accepted AppendEntries",
                     Trial.of("register", "none").seconds(1),
                     1,
