@@ -158,6 +158,22 @@ tests:
           - { labels: '{alertname="RaftKvSlowDisk"}', value: 1 }
           - { labels: '{alertname="RaftKvMemberLags"}', value: 1 }
 
+  - name: a member that waits for a snapshot lags, however few entries it lacks
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raft_peer_lag_entries{job="raft-kv", instance="a", peer="b"}', values: 110x30 }
+      - { series: 'raft_peer_state{job="raft-kv", instance="a", peer="b"}', values: 2x10 3x19 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - { labels: '{alertname="RaftKvMemberLags"}', value: 1 }
+
   - name: clocks differ by their time or by their rate
     interval: 1m
     input_series:
@@ -317,6 +333,8 @@ tests:
       - { series: 'raftkv_keyspace_condition{job="raft-kv", instance="a", keyspace="few", condition="degraded"}', values: 1x30 }
       - { series: 'raftkv_keyspace_has_leader{job="raft-kv", instance="a", keyspace="few"}', values: 1x30 }
       - { series: 'raftkv_keyspace_has_leader{job="raft-kv", instance="b", keyspace="few"}', values: 0x30 }
+      - { series: 'raftkv_keyspace_behind_entries{job="raft-kv", instance="a", keyspace="few"}', values: 0x30 }
+      - { series: 'raftkv_keyspace_behind_entries{job="raft-kv", instance="b", keyspace="few"}', values: 110x30 }
       - { series: 'raftkv_keyspace_db_bytes{job="raft-kv", instance="a", keyspace="few"}', values: 900x30 }
       - { series: 'raftkv_keyspace_quota_bytes{job="raft-kv", instance="a", keyspace="few"}', values: 0x30 }
       - { series: 'raftkv_keyspace_db_bytes{job="raft-kv", instance="a", keyspace="full"}', values: 900x30 }
@@ -328,5 +346,6 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftKvKeyspaceUnavailable"}', value: 1 }
           - { labels: '{alertname="RaftKvKeyspaceDegraded"}', value: 1 }
+          - { labels: '{alertname="RaftKvKeyspaceReplicaLags"}', value: 1 }
           - { labels: '{alertname="RaftKvKeyspaceAlarm"}', value: 1 }
           - { labels: '{alertname="RaftKvKeyspaceQuotaAlmostReached"}', value: 1 }

@@ -95,8 +95,9 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} does not answer. The cluster needs a majority of its members." }
+      # State 3: it waits for a snapshot, which may not fit on a disk.
       - alert: RaftKvMemberLags
-        expr: max by (namespace, job, peer) (raft_peer_lag_entries{job=~".*raft-kv.*"}) > 10000
+        expr: max by (namespace, job, peer) (raft_peer_lag_entries{job=~".*raft-kv.*"} > 10000 or raft_peer_state{job=~".*raft-kv.*"} == 3)
         for: 10m
         labels: { severity: warning }
         annotations: { summary: "Member {{ $labels.peer }} (see kvctl member list) does not catch up." }
@@ -140,6 +141,11 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations: { summary: "The keyspace {{ $labels.keyspace }} lacks replicas: see kvctl keyspace status." }
+      - alert: RaftKvKeyspaceReplicaLags
+        expr: raftkv_keyspace_behind_entries{job=~".*raft-kv.*"} > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "The replica of {{ $labels.keyspace }} on {{ $labels.instance }} does not catch up: see kvctl diagnose." }
       - alert: RaftKvKeyspaceAlarm
         expr: max by (namespace, job, keyspace, alarm) (raftkv_keyspace_alarms{job=~".*raft-kv.*"}) > 0
         labels: { severity: critical }

@@ -266,6 +266,9 @@ class KeyspacesIT {
         assertThat(resumed.next().events()).hasSize(1);
         resumed.close();
         await().until(() -> withoutEvents().equals(from));
+        await().until(() -> Scrape.of(to)
+                .values("raftkv_keyspace_behind_entries", "keyspace=\"events\"")
+                .equals(List.of(0.0)));
         assertThat(Scrape.of(from).values("raftkv_keyspace_db_bytes", "keyspace=\"events\""))
                 .isEmpty();
     }

@@ -45,6 +45,10 @@ public final class KeyspaceMeters implements AutoCloseable {
                         "1 if the replica knows a leader",
                         () -> node.status().leader() == 0 ? 0 : 1),
                 gauge("is.leader", "1 if the replica leads", () -> node.status().role() == RoleName.LEADER ? 1 : 0),
+                gauge(
+                        "behind.entries",
+                        "Committed entries that the replica lacks, if it has been behind for more than 5 s",
+                        node::entriesBehind),
                 gauge("db", "Size of the replica's store", store::sizeInBytes).baseUnit(BaseUnits.BYTES),
                 gauge("quota", "Size of the store at which puts are refused; 0 for none", quota::bytes)
                         .baseUnit(BaseUnits.BYTES)));

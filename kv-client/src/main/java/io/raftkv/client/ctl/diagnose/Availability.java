@@ -9,6 +9,11 @@ import java.util.stream.Collectors;
 
 /** Finds out whether all members run, reach each other and keep their leader. */
 record Availability(ClusterFacts facts, Consumer<Finding> findings) {
+    /** The remedy for a member or a replica that is behind. */
+    static final String CATCH_UP =
+            "if the number does not fall, look for a full or slow disk, or a slow network; its log or"
+                    + " the leader's says if a snapshot does not fit on the disk";
+
     private static final String READ_LOG =
             "on its machine, 'journalctl -u raft-kv | kvctl diagnose --log=-' shows why it does not run";
 
@@ -233,7 +238,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             report(
                     Problem.MEMBER_BEHIND,
                     facts.name(server) + " is " + ownReport.orElse(behind + Resources.BEHIND),
-                    "if the number does not fall, look for a full or slow disk, or a slow network");
+                    CATCH_UP);
         }
     }
 

@@ -17,6 +17,7 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
                         .all("raftkv_keyspace_condition")
                         .forEach(series -> checkCondition(series.label(LABEL), series.label("condition"))));
         facts.servers().forEach(this::checkReplicas);
+        facts.servers().forEach(this::checkProgress);
     }
 
     private void checkCondition(String name, String condition) {
@@ -91,6 +92,20 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
                         name,
                         "uses most of its quota",
                         "compact it, delete keys, or run 'kvctl keyspace set " + name + " --quota'");
+            }
+        }
+    }
+
+    /** The condition does not show this, because the replica's machine is up. */
+    private void checkProgress(ServerFacts server) {
+        for (var behind : server.metrics().all("raftkv_keyspace_behind_entries")) {
+            if (behind.value() > 0) {
+                report(
+                        Problem.MEMBER_BEHIND,
+                        behind.label(LABEL),
+                        "has a replica on " + facts.name(server) + " that is " + (long) behind.value()
+                                + Resources.BEHIND,
+                        Availability.CATCH_UP);
             }
         }
     }

@@ -330,6 +330,15 @@ class DiagnosisTest {
     }
 
     @Test
+    void replicaOfAKeyspaceThatIsBehindIsNamed() {
+        a.metrics = "raftkv_keyspace_behind_entries{keyspace=\"events\"} 0";
+        b.metrics = "raftkv_keyspace_behind_entries{keyspace=\"events\"} 110";
+
+        assertOnly(Problem.MEMBER_BEHIND, "the keyspace events has a replica on b (");
+        assertThat(findings().getFirst().cause()).endsWith("is 110 entries behind the leader");
+    }
+
+    @Test
     void watchesAndLeasesAreAProblemOnlyNearTheirLimits() {
         all.forEach(each -> each.metrics = "raftkv_leases 5000");
         assertOnly(Problem.LOAD, "5000 leases");
