@@ -122,7 +122,7 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
 
     /** Closes all sockets and stops the threads. Returns when they have stopped, or after a short timeout. */
     public void close() {
-        Stream.of(acceptors, workers).distinct().forEach(group -> group.forEach(EventLoops::closeSocketsAtEnd));
+        Stream.of(acceptors, workers).distinct().forEach(group -> group.forEach(EventLoops::closeSockets));
         var stopping = Stream.of(acceptors, workers)
                 .distinct()
                 .map(group -> group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS))
@@ -130,11 +130,11 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
         stopping.forEach(stopped -> stopped.awaitUninterruptibly(2 * STOP_MILLIS));
     }
 
-    /** Netty leaves the sockets of a thread open if that thread is running tasks when it is told to stop. */
-    private static void closeSocketsAtEnd(EventExecutor thread) {
+    /** If a thread is running tasks when it is told to stop, Netty leaves its sockets open, and may skip its shutdown hooks. */
+    private static void closeSockets(EventExecutor thread) {
         if (thread instanceof SingleThreadEventLoop loop) {
             try {
-                loop.addShutdownHook(() -> {
+                loop.execute(() -> {
                     var sockets = new ArrayList<Channel>();
                     loop.registeredChannelsIterator().forEachRemaining(sockets::add);
                     // Past the handlers, which could delay it to say goodbye.
