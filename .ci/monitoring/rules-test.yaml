@@ -164,7 +164,7 @@ tests:
       - { series: 'up{job="raft-kv", instance="a"}', values: 1x30 }
       - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x30 }
       - { series: 'raft_peer_lag_entries{job="raft-kv", instance="a", peer="b"}', values: 110x30 }
-      - { series: 'raft_peer_state{job="raft-kv", instance="a", peer="b"}', values: 2x10 3x19 }
+      - { series: 'raft_peer_state{job="raft-kv", instance="a", peer="b"}', values: 2x10 3x5 1 3x12 }
     promql_expr_test:
       - expr: *firing
         eval_time: 15m

@@ -97,7 +97,9 @@ groups:
         annotations: { summary: "{{ $labels.instance }} does not answer. The cluster needs a majority of its members." }
       # State 3: it waits for a snapshot, which may not fit on a disk.
       - alert: RaftKvMemberLags
-        expr: max by (namespace, job, peer) (raft_peer_lag_entries{job=~".*raft-kv.*"} > 10000 or raft_peer_state{job=~".*raft-kv.*"} == 3)
+        expr: >
+          max by (namespace, job, peer) (
+            raft_peer_lag_entries{job=~".*raft-kv.*"} > 10000 or max_over_time(raft_peer_state{job=~".*raft-kv.*"}[2m]) == 3)
         for: 10m
         labels: { severity: warning }
         annotations: { summary: "Member {{ $labels.peer }} (see kvctl member list) does not catch up." }

@@ -140,6 +140,7 @@ public final class TracedMessages {
             case PreVoteResponse response -> (response.voteGranted() ? "pre-vote granted" : "pre-vote rejected") + term;
             case ForwardedProposals forwarded ->
                 count(forwarded.proposals().size(), "proposal", "proposals") + " forwarded" + term;
+            case ProposalsRefused notice when notice.numbers().isEmpty() -> "no disk space for writes" + term;
             case ProposalsRefused refused -> "proposals refused" + term + ": " + refused.refusal();
             case ForwardedRead read -> "ReadIndex wanted" + term;
             case ForwardedReadResponse.Granted granted -> "ReadIndex " + granted.readIndex() + " granted" + term;

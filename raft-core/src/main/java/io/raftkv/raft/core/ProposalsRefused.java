@@ -8,7 +8,8 @@ import java.util.List;
  * @param from the server that refused them
  * @param to the follower that forwarded them
  * @param term the sender's term
- * @param numbers the numbers of the refused proposals
+ * @param numbers the numbers of the refused proposals. The core always names some; a node uses a message without any to
+ *     tell another node of a full disk
  * @param refusal the reason
  */
 public record ProposalsRefused(long from, long to, long term, List<Long> numbers, Refusal refusal) implements Message {}

@@ -201,7 +201,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         return status.term();
     }
 
-    /** Why writes are refused for lack of disk space; empty while they are accepted. */
+    /** See {@link RaftNode#diskShortage()}. */
     String diskShortage() {
         return space.shortage();
     }

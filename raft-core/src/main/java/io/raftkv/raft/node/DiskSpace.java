@@ -1,13 +1,13 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.raft.core.AppendEntriesResponse;
-import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.AppendEntriesResponse;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
 import io.raftkv.raft.core.Proposal;
+import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.storage.FreeSpace;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -90,8 +90,9 @@ final class DiskSpace {
     }
 
     /**
-     * A leader that refuses writes may have taken a few before it knew of the full disks. Nothing can be deleted until they
-     * are committed. For entries that are committed, the leader does not need this server.
+     * A leader that refuses writes may have taken some before it knew of the full disks. Nothing can be deleted until they
+     * are committed, so they may use as much of the reserve as a deletion. Committed entries may not: a server that lacks
+     * them may be far behind, and needs its reserve for a snapshot.
      */
     private boolean hasLastWritesOfLeader(AppendEntries request) {
         return peers.preventWrites() && request.entries().getLast().index() > request.leaderCommit();
@@ -111,7 +112,9 @@ final class DiskSpace {
             return message;
         }
         // A follower speaks only of its own disk, or it and its leader would confirm each other for ever.
-        if (raft.isLeader() ? message instanceof AppendEntriesResponse : message instanceof AppendEntries && !hasRoom()) {
+        boolean tellsLeader = message instanceof AppendEntries && !hasRoom();
+        boolean tellsFollower = message instanceof AppendEntriesResponse && raft.isLeader();
+        if (tellsLeader || tellsFollower) {
             peers.sendNotice(message);
         }
         return switch (message) {
@@ -163,12 +166,15 @@ final class DiskSpace {
 
     private void logChanges(boolean hasRoom) {
         boolean lacksMajority = hasRoom && raft.isLeader() && peers.preventWrites();
-        if ((hadRoom && !hasRoom) || (lacksMajority && !lackedMajority)) {
+        if (hadRoom && !hasRoom) {
             LOG.warn("refusing writes, except those that free space: {} server={}", describe(), self());
         } else if (hasRoom && !hadRoom) {
             LOG.info("disk has room again, accepting writes server={}", self());
-        } else if (lackedMajority && !lacksMajority && raft.isLeader()) {
-            LOG.info("a majority has disk space again, accepting writes server={}", self());
+        }
+        if (lacksMajority && !lackedMajority) {
+            LOG.warn("accepting only writes that free space: {} server={}", describe(), self());
+        } else if (lackedMajority && !lacksMajority && hasRoom && raft.isLeader()) {
+            LOG.info("no longer held up by full followers, accepting writes server={}", self());
         }
         hadRoom = hasRoom;
         lackedMajority = lacksMajority;

@@ -6,8 +6,10 @@ import io.raftkv.raft.core.ProposalsRefused;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.Refusal;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -27,13 +29,19 @@ final class FullPeers {
     /** When each server's last notice arrived, in nanoseconds. Usually empty. */
     private final Map<Long, Long> noticedAt = new HashMap<>();
 
+    /** Followers that need a snapshot. The core also probes them between two attempts to send one. */
+    private final Set<Long> behindTheLog = new HashSet<>();
+
+    /** The term of all this. What a former leader said may have been about its followers. */
+    private long term;
+
     FullPeers(Raft raft, Environment environment) {
         this.raft = raft;
         this.environment = environment;
         this.timeoutNanos = raft.config().electionTimeout().toNanos();
     }
 
-    /** Tells the sender of a message that this server refuses writes. The notice has the sender's own term, so it deposes nobody. */
+    /** Answers a message with a notice. It repeats that message's term, so it deposes nobody. */
     void sendNotice(Message answered) {
         environment
                 .transport()
@@ -44,7 +52,10 @@ final class FullPeers {
     /** Returns whether the message is a notice, and remembers it if so. */
     boolean takeNotice(Message message) {
         if (message instanceof ProposalsRefused refused && refused.numbers().isEmpty()) {
-            noticedAt.put(refused.from(), environment.nanoTime());
+            forgetEarlierTerms();
+            if (refused.term() == term) {
+                noticedAt.put(refused.from(), environment.nanoTime());
+            }
             return true;
         }
         return false;
@@ -55,18 +66,35 @@ final class FullPeers {
         if (noticedAt.isEmpty()) {
             return false;
         }
+        forgetEarlierTerms();
         long oldest = environment.nanoTime() - timeoutNanos;
         noticedAt.values().removeIf(time -> time < oldest);
         if (!raft.isLeader()) {
             return noticedAt.containsKey(raft.leader());
         }
-        var able = raft.progress().stream()
-                .filter(peer -> peer.lastContactNanos() >= oldest && peer.state() != PeerProgress.State.SNAPSHOT)
-                .map(PeerProgress::server)
-                .filter(server -> !noticedAt.containsKey(server))
-                .toList();
+        var able = new HashSet<Long>();
+        for (PeerProgress peer : raft.progress()) {
+            switch (peer.state()) {
+                case SNAPSHOT -> behindTheLog.add(peer.server());
+                case REPLICATE -> behindTheLog.remove(peer.server());
+                case PROBE -> {}
+            }
+            if (peer.lastContactNanos() >= oldest) {
+                able.add(peer.server());
+            }
+        }
+        able.removeAll(behindTheLog);
+        able.removeAll(noticedAt.keySet());
         return noticedAt.keySet().stream().anyMatch(raft.configuration()::isVoter)
                 && !raft.configuration().isMajority(server -> server == raft.self() || able.contains(server));
+    }
+
+    private void forgetEarlierTerms() {
+        if (term != raft.currentTerm()) {
+            term = raft.currentTerm();
+            noticedAt.clear();
+            behindTheLog.clear();
+        }
     }
 
     /** Why they {@link #preventWrites}, and what to do. */

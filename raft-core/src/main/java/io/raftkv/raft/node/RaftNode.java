@@ -260,7 +260,8 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Why this server refuses writes for lack of disk space, in words for its operator; empty while it accepts them.
+     * Why this server's disk has no room for writes, in words for its operator; empty while it has. Writes may also be
+     * refused because of the disks of other servers.
      */
     public String diskShortage() {
         return consensus.diskShortage();

@@ -108,6 +108,22 @@ class FullDiskTest {
     }
 
     @Test
+    void followerThatDeclinesItsSnapshotsNeverCountsAsHavingRoom() {
+        var cluster = cluster(3);
+        long leader = cluster.leaders().getFirst();
+        long behind = leaveBehindTheLog(cluster);
+        cluster.restart(behind);
+        journals.get(behind).beforeSnapshot = this::refuse;
+        cluster.disk(6 - leader - behind).leaveRoomFor(RESERVE_BYTES / 2);
+        simulation.runFor(Duration.ofSeconds(3));
+        for (int i = 0; i < 3_000; i++) {
+            assertThat(answerTo(cluster, leader, WRITE).exceptionNow()).isInstanceOf(RaftException.DiskFull.class);
+            simulation.runFor(Duration.ofMillis(10));
+        }
+        assertThat(refusals).isGreaterThan(2);
+    }
+
+    @Test
     void followerThatIsNotNeededKeepsItsReserveForASnapshot() {
         var cluster = cluster(3);
         long leader = cluster.leaders().getFirst();
