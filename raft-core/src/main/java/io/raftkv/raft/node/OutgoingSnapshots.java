@@ -33,7 +33,7 @@ final class OutgoingSnapshots {
     /** A longer time might overflow a deadline. */
     private static final long YEAR_NANOS = Duration.ofDays(365).toNanos();
 
-    /** An attempt to take a snapshot may write much before the disk is full, so the pause is this many times as long. */
+    /** An attempt to take a snapshot may write much and be in vain, so the pause is this many times as long. */
     private static final long PAUSE_PER_ATTEMPT = 10;
 
     private final StateMachine<?> stateMachine;
@@ -55,6 +55,10 @@ final class OutgoingSnapshots {
 
     private @Nullable Snapshot taken;
     private long takenUsedAt;
+    private long takingNanos;
+
+    /** When the latest snapshot is replaced because it keeps being declined: after deletions, a new one may be small enough. */
+    private long renewAt = LoopBody.WHEN_WOKEN;
 
     /** The latest snapshot, and earlier ones that are still being sent. */
     private final List<Snapshot> open = new ArrayList<>();
@@ -122,9 +126,10 @@ final class OutgoingSnapshots {
 
     private Snapshot latest(long now) {
         Snapshot snapshot = taken;
-        if (snapshot == null || snapshot.manifest().lastIncludedIndex() < wantedFrom) {
+        if (snapshot == null || snapshot.manifest().lastIncludedIndex() < wantedFrom || now >= renewAt) {
             retireTaken();
             snapshot = stateMachine.snapshot();
+            takingNanos = clock.getAsLong() - now;
             open.add(snapshot);
             taken = snapshot;
         }
@@ -157,6 +162,7 @@ final class OutgoingSnapshots {
         OutgoingSnapshot transfer = transferOf(progress);
         if (transfer != null) {
             transfer.progress(progress.offset(), now);
+            renewAt = LoopBody.WHEN_WOKEN;
         }
     }
 
@@ -169,6 +175,7 @@ final class OutgoingSnapshots {
                     Long.toHexString(declined.from()),
                     declined.reason());
             transfer.declined(now);
+            renewAt = Math.min(renewAt, now + Math.max(keptNanos(config), PAUSE_PER_ATTEMPT * takingNanos));
         }
     }
 
@@ -224,6 +231,7 @@ final class OutgoingSnapshots {
 
     private void retireTaken() {
         taken = null;
+        renewAt = LoopBody.WHEN_WOKEN;
         open.removeIf(this::closeIfUnused);
     }
 

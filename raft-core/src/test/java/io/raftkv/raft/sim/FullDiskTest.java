@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +185,20 @@ class FullDiskTest {
         journals.values().forEach(journal -> journal.beforeSnapshot = () -> {});
         simulation.runFor(Duration.ofSeconds(20));
         assertThat(journals.get(behind).commandIds()).hasSize(WRITES);
+    }
+
+    /** The state may have shrunk meanwhile. */
+    @Test
+    void snapshotThatKeepsBeingDeclinedIsReplacedAboutOnceAMinute() {
+        var cluster = cluster(3);
+        long leader = cluster.leaders().getFirst();
+        long behind = leaveBehindTheLog(cluster);
+        var taken = new AtomicInteger();
+        journals.get(leader).beforeSnapshot = taken::incrementAndGet;
+        cluster.restart(behind);
+        journals.get(behind).beforeSnapshot = this::refuse;
+        simulation.runFor(Duration.ofMinutes(5));
+        assertThat(taken.get()).isBetween(4, 6);
     }
 
     @Test
