@@ -113,7 +113,7 @@ final class DiskSpace {
         }
         // A follower speaks only of its own disk, or it and its leader would confirm each other for ever.
         boolean tellsLeader = message instanceof AppendEntries && !hasRoom();
-        boolean tellsFollower = message instanceof AppendEntriesResponse && raft.isLeader();
+        boolean tellsFollower = message instanceof AppendEntriesResponse && raft.isLeader() && message.term() == raft.currentTerm();
         if (tellsLeader || tellsFollower) {
             peers.sendNotice(message);
         }

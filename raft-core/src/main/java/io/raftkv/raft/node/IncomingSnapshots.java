@@ -86,7 +86,9 @@ final class IncomingSnapshots {
         if (current == null || !current.offer().manifest().equals(offer.manifest())) {
             close();
             try {
-                requireRoomFor(0);
+                if (!space.hasRoomForManifest()) {
+                    throw new StorageException.NoSpace(space.describe());
+                }
                 // Before the real check, because it deletes another snapshot, or resumes this one.
                 current = new Incoming(offer, stateMachine.receive(offer.manifest()));
                 incoming = current;

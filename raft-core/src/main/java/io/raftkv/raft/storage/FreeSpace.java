@@ -9,7 +9,7 @@ import java.io.IOException;
  * refused: term and vote, truncations, snapshots, and whatever the operator needs to free space.
  *
  * <p>The file system is asked once a second, and more often only while the log grows fast or after a refusal. In
- * between, the growth of the log is subtracted. Only {@link #hasRoomForSnapshot} asks each time.
+ * between, the growth of the log is subtracted. Only the methods for snapshots ask each time.
  */
 @Internal
 public final class FreeSpace {
@@ -66,6 +66,14 @@ public final class FreeSpace {
      */
     public boolean hasRoomForSnapshot(long bytes) {
         return bytes <= askForUsableBytes() - reserveBytes / 2;
+    }
+
+    /**
+     * Whether the few bytes fit that begin a transfer. They may use nearly all of the reserve, because beginning deletes
+     * what has arrived of another snapshot. Otherwise like {@link #hasRoomForSnapshot}.
+     */
+    public boolean hasRoomForManifest() {
+        return askForUsableBytes() >= reserveBytes / 8;
     }
 
     /** How much space is left, and what to do, for the operator. Any thread may call it. */

@@ -233,6 +233,16 @@ class FullDiskTest {
     }
 
     @Test
+    void partOfASnapshotIsDeletedForItsSuccessorEvenIfTheDiskIsFull() {
+        var cluster = cluster(3);
+        long behind = beginTransfer(cluster);
+        cluster.disk(behind).leaveRoomFor(RESERVE_BYTES / 4);
+        assertThat(answerTo(cluster, cluster.leaders().getFirst(), WRITE)).isCompleted();
+        simulation.runFor(Duration.ofMinutes(2));
+        assertThat(journals.get(behind).arriving.position()).isZero();
+    }
+
+    @Test
     void abandonedTransferIsClosed() {
         var cluster = cluster(3);
         long behind = beginTransfer(cluster);
