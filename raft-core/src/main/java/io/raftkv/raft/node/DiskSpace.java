@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * writes that cannot be refused. When there is room again, the server accepts everything again without any action by
  * the operator.
  *
- * <p>A server that has room refuses the same writes if {@link FullPeers} would keep them from being committed.
+ * <p>A server that has room refuses the same writes if {@link FullPeers} would keep them from being committed. The
+ * uncommitted entries of a leader that refuses writes may also use three quarters of a follower's reserve.
  */
 final class DiskSpace {
 
