@@ -113,7 +113,9 @@ public final class FirstMember {
         }
         bootstrap.started(identity);
 
-        var opened = Replica.open(settings, resources, node, store);
+        var opened = founders == null
+                ? Replica.open(settings, resources, node, store)
+                : Replica.openFirstTime(settings, resources, node, store);
         parts.run(environment, "free-space", new FreeSpaceWatch(rocks::followFreeSpace, List.of(node)));
         ThisMachine.flushRegularly(rocks::flushIfThereIsRoom, parts);
         new DiskUse(config.dataDir())

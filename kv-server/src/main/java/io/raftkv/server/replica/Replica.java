@@ -74,10 +74,23 @@ public final class Replica {
      */
     public static Replica open(
             ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
-        return new Replica(settings, resources, node, store);
+        return new Replica(settings, resources, node, store, CatchUp.of(node));
     }
 
-    private Replica(ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
+    /** Like {@link #open}, for a replica that has never served a client. */
+    public static Replica openFirstTime(
+            ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
+        var electionTimeout = settings.node().raft().electionTimeout();
+        return new Replica(
+                settings, resources, node, store, CatchUp.atFirstStart(node, electionTimeout, resources.timer()));
+    }
+
+    private Replica(
+            ReplicaSettings settings,
+            ReplicaResources resources,
+            RaftNode<KvResult> node,
+            MvccStore store,
+            CompletableFuture<?> caughtUp) {
         this.settings = settings;
         this.resources = resources;
         this.node = node;
@@ -93,7 +106,7 @@ public final class Replica {
                         resources.readers(),
                         quota,
                         settings.node().raft().windows().maxUncommittedBytes() / WINDOWS_PER_LEADER)
-                .readableAfter(node.read().handle((index, noLeader) -> null));
+                .readableAfter(caughtUp);
         this.version = new ClusterVersion(node, requests);
         this.alarms = new Alarms(requests, store, version);
         alarms.register(resources.registry());
