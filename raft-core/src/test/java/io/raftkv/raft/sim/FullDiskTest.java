@@ -2,6 +2,8 @@ package io.raftkv.raft.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.core.ProposalsRefused;
+import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.storage.StorageException;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future.State;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -92,6 +95,21 @@ class FullDiskTest {
             assertThat(answerTo(cluster, followers.getLast(), WRITE)).isCompleted();
             simulation.runFor(Duration.ofMillis(50));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false"})
+    void noticesOfFullDisksCountOnlyInTheirOwnTerm(int termsAgo, boolean isRefused) {
+        var cluster = cluster(3);
+        long leader = cluster.leaders().getFirst();
+        long term = cluster.node(leader).status().term() - termsAgo;
+        for (long follower : followersOf(cluster)) {
+            var notice = new ProposalsRefused(follower, leader, term, List.of(), Refusal.TOO_MANY_UNCOMMITTED);
+            cluster.network().send(new Parcel.OfMessage(notice));
+        }
+        simulation.runFor(Duration.ofMillis(100));
+
+        assertThat(answerTo(cluster, leader, WRITE).state()).isEqualTo(isRefused ? State.FAILED : State.SUCCESS);
     }
 
     @Test
