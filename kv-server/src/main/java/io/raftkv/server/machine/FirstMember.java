@@ -113,9 +113,10 @@ public final class FirstMember {
         }
         bootstrap.started(identity);
 
-        var opened = founders == null
-                ? Replica.open(settings, resources, node, store)
-                : Replica.openFirstTime(settings, resources, node, store);
+        boolean isFirstStart = founders != null;
+        var opened = isFirstStart
+                ? Replica.openFirstTime(settings, resources, node, store)
+                : Replica.open(settings, resources, node, store);
         parts.run(environment, "free-space", new FreeSpaceWatch(rocks::followFreeSpace, List.of(node)));
         ThisMachine.flushRegularly(rocks::flushIfThereIsRoom, parts);
         new DiskUse(config.dataDir())

@@ -74,7 +74,7 @@ public final class Replica {
      */
     public static Replica open(
             ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
-        return new Replica(settings, resources, node, store, CatchUp.of(node));
+        return new Replica(settings, resources, node, store, FirstReads.afterCatchingUp(node));
     }
 
     /** Like {@link #open}, for a replica that has never served a client. */
@@ -82,7 +82,7 @@ public final class Replica {
             ReplicaSettings settings, ReplicaResources resources, RaftNode<KvResult> node, MvccStore store) {
         var electionTimeout = settings.node().raft().electionTimeout();
         return new Replica(
-                settings, resources, node, store, CatchUp.atFirstStart(node, electionTimeout, resources.timer()));
+                settings, resources, node, store, FirstReads.atFirstStart(node, electionTimeout, resources.timer()));
     }
 
     private Replica(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CatchUpTest {
+class FirstReadsTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     /** How long etcdctl waits for an answer. */
@@ -35,10 +35,26 @@ class CatchUpTest {
         simulation.runFor(Duration.ofSeconds(5));
         cluster.network().unplug(survivor);
 
-        var readable = CatchUp.atFirstStart(cluster.node(survivor), ELECTION_TIMEOUT, this::after);
+        var readable = FirstReads.atFirstStart(cluster.node(survivor), ELECTION_TIMEOUT, this::after);
 
         assertThat(simulation.runUntil(readable::isDone, COMMAND_TIMEOUT)).isTrue();
         assertThat(readable).isCompleted();
+    }
+
+    @Test
+    void lateFounderWaitsForALeaderAndItsEntries() {
+        cluster.network().unplug(3);
+        simulation.runFor(Duration.ofSeconds(5));
+        long committed = cluster.node(1).status().commitIndex();
+        assertThat(committed).isGreaterThan(cluster.node(3).status().appliedIndex());
+
+        var applied = FirstReads.atFirstStart(cluster.node(3), ELECTION_TIMEOUT, this::after)
+                .thenApply(readable -> cluster.node(3).status().appliedIndex());
+        simulation.runFor(ELECTION_TIMEOUT.multipliedBy(2));
+        cluster.network().plugIn(3);
+        simulation.runFor(COMMAND_TIMEOUT);
+
+        assertThat(applied).isCompletedWithValue(committed);
     }
 
     @Test
@@ -46,17 +62,17 @@ class CatchUpTest {
         simulation.runFor(Duration.ofSeconds(5));
         Function<Duration, CompletableFuture<Void>> hasPassed = time -> CompletableFuture.completedFuture(null);
 
-        var readable = CatchUp.atFirstStart(cluster.node(1), ELECTION_TIMEOUT, hasPassed);
+        var readable = FirstReads.atFirstStart(cluster.node(1), ELECTION_TIMEOUT, hasPassed);
 
         assertThat(readable).isNotDone();
         assertThat(simulation.runUntil(readable::isDone, ELECTION_TIMEOUT)).isTrue();
     }
 
     @Test
-    void restartedMemberWaitsLongerForTheOthersButNotForEver() {
+    void usualWaitOutlastsEtcdctlButEnds() {
         cluster.network().unplug(1);
 
-        var readable = CatchUp.of(cluster.node(1));
+        var readable = FirstReads.afterCatchingUp(cluster.node(1));
 
         assertThat(simulation.runUntil(readable::isDone, COMMAND_TIMEOUT)).isFalse();
         assertThat(simulation.runUntil(readable::isDone, COMMAND_TIMEOUT)).isTrue();

@@ -5,33 +5,33 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** How long serializable reads wait after a start. The futures never fail. */
-final class CatchUp {
+/** When a replica that has just started begins to answer serializable reads. The futures never fail. */
+final class FirstReads {
 
-    /** In election timeouts. After two, a member has noticed that its leader or its majority is gone. */
+    /** In election timeouts. A member needs two to notice that its leader or its majority is gone; one is a margin. */
     private static final int WAIT_AT_FIRST_START = 3;
 
-    private CatchUp() {}
+    private FirstReads() {}
 
     /** Completes when the node has applied all that is committed now, or when a linearizable read would time out. */
-    static CompletableFuture<?> of(RaftNode<?> node) {
+    static CompletableFuture<?> afterCatchingUp(RaftNode<?> node) {
         return node.read().handle((index, noLeader) -> null);
     }
 
     /**
-     * Like {@link #of}, but gives up sooner without a leader: no client has seen a newer state here. It still waits for a
-     * leader's entries, because a founder that starts late would otherwise report that the cluster's keys do not exist.
+     * Like {@link #afterCatchingUp}, but gives up sooner if the node then knows no leader, because this replica has shown no
+     * newer state. Without any wait, a founder that starts late would report that the cluster's keys do not exist.
      */
     static CompletableFuture<?> atFirstStart(
             RaftNode<?> node, Duration electionTimeout, Function<Duration, CompletableFuture<Void>> timer) {
-        var caughtUp = of(node);
-        var isAlone = new CompletableFuture<Void>();
+        var caughtUp = afterCatchingUp(node);
+        var hasNoLeader = new CompletableFuture<Void>();
         var unused = timer.apply(electionTimeout.multipliedBy(WAIT_AT_FIRST_START))
                 .thenRun(() -> {
                     if (node.status().leader() == 0) {
-                        isAlone.complete(null);
+                        hasNoLeader.complete(null);
                     }
                 });
-        return CompletableFuture.anyOf(caughtUp, isAlone);
+        return CompletableFuture.anyOf(caughtUp, hasNoLeader);
     }
 }
