@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +89,7 @@ public final class ServerPort {
     }
 
     /**
-     * The certificate that the server presents, even if it has expired. It is not verified, so it proves nothing.
+     * The certificate that the server presents, even if it has expired. It may not be verified, so it proves nothing.
      *
      * @return null without TLS, or if the server does not answer
      */
@@ -96,19 +97,34 @@ public final class ServerPort {
         if (tls == null) {
             return null;
         }
+        try {
+            return handshake(((JdkSslContext) tls.ssl()).context());
+        } catch (SocketTimeoutException noAnswer) {
+            return null;
+        } catch (IOException refused) {
+            return untrustedCertificate();
+        }
+    }
+
+    /** Only the second choice, because the server logs that this client has refused its certificate. */
+    private @Nullable X509Certificate untrustedCertificate() {
         var witness = new Witness();
         try {
             var context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {witness}, null);
-            try (var socket = (SSLSocket) context.getSocketFactory().createSocket()) {
-                socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), timeoutMillis);
-                socket.setSoTimeout(timeoutMillis);
-                socket.startHandshake();
-            }
+            return handshake(context);
         } catch (IOException | GeneralSecurityException expected) {
-            // The witness ends each handshake.
+            return witness.seen; // it ends each handshake
         }
-        return witness.seen;
+    }
+
+    private X509Certificate handshake(SSLContext context) throws IOException {
+        try (var socket = (SSLSocket) context.getSocketFactory().createSocket()) {
+            socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
+            socket.startHandshake();
+            return (X509Certificate) socket.getSession().getPeerCertificates()[0];
+        }
     }
 
     /** Notes the server's certificate, and trusts nobody. */

@@ -2,7 +2,9 @@ package io.raftkv.server.api.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -17,6 +19,7 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
+import io.raftkv.client.ServerPort;
 import io.raftkv.client.TlsConfig;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
@@ -25,6 +28,7 @@ import io.raftkv.raft.http2.Http2;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
+import io.raftkv.server.LoggedLines;
 import io.raftkv.server.config.ClientSecurity;
 import io.raftkv.server.config.KeyspaceSettings;
 import io.raftkv.server.config.RequestLogs;
@@ -140,6 +144,25 @@ class ClientTlsTest {
                 client.put("a", "1");
             }
             assertThat(lastCaller).isEqualTo("CN=alice");
+        }
+    }
+
+    @Test
+    void lookingAtTheCertificateIsLoggedOnlyIfTheClientDoesNotTrustIt() throws Exception {
+        try (var ports = open(tls(Optional.empty()));
+                var log = new LoggedLines(SecuredChannels.class, Level.WARN)) {
+            var endpoint =
+                    Endpoint.parse("https://localhost:" + ports.clientPorts().getFirst());
+            var trusting = Optional.of(TlsConfig.trusting(directory.resolve("server.pem")));
+            var port = new ServerPort(endpoint, trusting, Duration.ofMinutes(5));
+            var shown = port.certificate();
+            assertThat(shown).isNotNull();
+            assertThat(port.page("/hello")).isEqualTo("hello");
+            assertThat(log.lines()).isEmpty();
+
+            assertThat(new ServerPort(endpoint, Optional.empty(), Duration.ofMinutes(5)).certificate())
+                    .isEqualTo(shown);
+            await().until(() -> !log.lines().isEmpty());
         }
     }
 
