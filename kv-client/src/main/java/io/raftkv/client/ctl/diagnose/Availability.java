@@ -256,7 +256,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                         Problem.LEADER_CHANGES,
                         "the leader has changed " + (long) changes + " times since " + facts.name(server) + " started "
                                 + Math.round(hours * 60) + " min ago",
-                        "look for slow disks, a slow network or busy CPUs, or raise --election-timeout");
+                        "look for full or slow disks, a slow network or busy CPUs, or raise --election-timeout");
                 return;
             }
         }

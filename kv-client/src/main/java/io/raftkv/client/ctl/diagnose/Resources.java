@@ -1,6 +1,7 @@
 package io.raftkv.client.ctl.diagnose;
 
 import java.math.BigInteger;
+import java.util.Comparator;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -38,11 +39,26 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.DISK_FULL,
                     "the disk of " + facts.name(server) + " is full, so it refuses puts: "
                             + error.substring(FULL_DISK.length()).replaceFirst("\\. Free some space.*", ""),
-                    "enlarge the disk or delete other files; or delete keys, then run 'kvctl compaction --physical"
-                            + " REVISION'");
+                    "enlarge the disk or delete other files; or " + shrinkLargestKeyspace(server));
         } else if (!error.equals("etcdserver: no leader") && !error.endsWith(BEHIND)) {
             report(Problem.SERVER_ERROR, facts.name(server) + " reports: " + error, "read its log");
         }
+    }
+
+    /** Each keyspace counts its own revisions, so a command for the wrong one would discard the wrong history. */
+    private static String shrinkLargestKeyspace(ServerFacts server) {
+        double defaultBytes = server.metrics().value("raftkv_db_bytes");
+        var largest = server.metrics().all("raftkv_keyspace_db_bytes").stream()
+                .filter(size -> size.value() > defaultBytes)
+                .max(Comparator.comparingDouble(Metrics.Series::value))
+                .map(size -> size.label("keyspace"));
+        String kvctl = "'kvctl" + largest.map(name -> " --keyspace " + name).orElse("");
+        return "delete keys"
+                + largest.map(name -> " in the keyspace " + name + ", which is the largest there")
+                        .orElse("")
+                + ", then run " + kvctl
+                + " compaction --physical --command-timeout=10m REVISION' with the revision from "
+                + kvctl + " endpoint status -w json'";
     }
 
     /** All members report all alarms, and equal findings are merged. */
@@ -76,7 +92,7 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
             report(
                     Problem.LITTLE_SPACE,
                     "the disk of " + facts.name(server) + " has only " + Math.round(free / 1e6) + " MB free",
-                    "enlarge the disk, or " + SHRINK);
+                    "enlarge the disk, or " + shrinkLargestKeyspace(server));
         }
         long quota = server.status().dbSizeQuota();
         if (quota > 0 && server.status().dbSize() > HIGH_QUOTA_SHARE * quota) {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test changes the facts about a healthy cluster of three members, whose leader is the first. */
 class DiagnosisTest {
@@ -152,6 +153,19 @@ class DiagnosisTest {
         b.errors = List.of("ALARM NOSPACE: the disk has 3 MiB left. Free some space");
         b.metrics = "raftkv_disk_free_bytes 3e6\ngrpc_server_handled_total{grpc_code=\"ResourceExhausted\"} 7";
         assertOnly(Problem.DISK_FULL, "the disk of b (b) is full");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void adviceForADiskNamesTheKeyspaceThatFillsIt(boolean isFull) {
+        b.errors = isFull ? List.of("ALARM NOSPACE: the disk has 3 MiB left. Free some space") : List.of();
+        b.metrics = "raftkv_disk_free_bytes 3e6\nraftkv_db_bytes 2e7\nraftkv_keyspace_db_bytes{keyspace=\"small\"} 1e7";
+        assertThat(findings().getFirst().remedy()).contains("'kvctl compaction").doesNotContain("keyspace");
+
+        b.metrics +=
+                "\nraftkv_keyspace_db_bytes{keyspace=\"events\"} 9e7\nraftkv_keyspace_db_bytes{keyspace=\"jobs\"} 3e7";
+        assertThat(findings().getFirst().remedy())
+                .contains("'kvctl --keyspace events compaction", "'kvctl --keyspace events endpoint status");
     }
 
     @Test
