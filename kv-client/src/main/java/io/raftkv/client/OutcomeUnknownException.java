@@ -21,7 +21,8 @@ public final class OutcomeUnknownException extends KvException {
     }
 
     /**
-     * Whether the write certainly took effect. In that case, only its result is unknown, because it was too large to send.
+     * Whether the write certainly took effect. In that case, its result was too large to send, or a physical
+     * compaction could not free the disk space.
      */
     public boolean hasHappened() {
         return hasHappened;

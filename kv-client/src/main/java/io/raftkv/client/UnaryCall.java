@@ -27,7 +27,7 @@ final class UnaryCall<Q, A> {
     /** The header with the token of a {@link Login}. */
     static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** The server executed a write, and could not send the data that the write has read. */
+    /** The server executed a write, but could not send what it has read, or free the space of a compaction. */
     private static final String EXECUTED = "etcdserver: the request was executed";
 
     /** How often a call gets a new token. More than one is needed only if passwords change at the same time. */

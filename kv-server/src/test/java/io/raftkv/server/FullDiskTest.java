@@ -11,6 +11,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftkv.client.Delete;
+import io.raftkv.client.Get;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.Put;
 import io.raftkv.client.proto.etcdserverpb.CompactionRequest;
@@ -129,6 +130,36 @@ class FullDiskTest {
 
                 Files.delete(filler);
                 await().ignoreExceptions().until(() -> client.put("after", "") != null);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "events"})
+    void compactionThatCannotFreeItsSpaceSaysThatItHasHappened(String keyspace) throws Exception {
+        assertThat(run("mount", "-o", "remount,size=" + 3 * DISK_BYTES, directory.toString()))
+                .isZero();
+        try (var cluster = new OperatedCluster(directory, 1)) {
+            cluster.start(1);
+            cluster.kvctl(1, "keyspace add events --replicas=1").ok();
+            try (var client = cluster.client(1, keyspace)) {
+                var value = new byte[VALUE_BYTES];
+                // More than half of the disk, so no copy fits. Puts are refused at times, until the log is shortened.
+                for (int i = 0; i < 260; i++) {
+                    random.nextBytes(value);
+                    var put = Put.of(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(value));
+                    await().pollDelay(Duration.ZERO).ignoreExceptions().until(() -> client.put(put) != null);
+                }
+                long revision = client.get(Get.of("k0")).header().revision();
+
+                assertThat(cluster.kvctl(
+                                        1,
+                                        "--keyspace=" + keyspace + " compaction --physical --command-timeout=10m "
+                                                + revision)
+                                .text())
+                        .contains("has happened", "too full", "defrag")
+                        .doesNotContain("outcome unknown", "space exceeded");
+                assertThatThrownBy(() -> client.compact(revision)).hasMessageContaining("has been compacted");
             }
         }
     }

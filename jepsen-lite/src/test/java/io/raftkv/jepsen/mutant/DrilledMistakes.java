@@ -90,8 +90,8 @@ final class DrilledMistakes {
                     "failed read index ignored",
                     "kv-server",
                     "server.kv.ReplicatedStore",
-                    "return node.read(RequestTimes.ofRead()).thenCompose(index -> readNow(read));",
-                    "return node.read(RequestTimes.ofRead()).handle((index, failure) -> read).thenCompose(this::readNow);"),
+                    "return linearize().thenCompose(index -> readNow(read));",
+                    "return linearize().handle((index, failure) -> read).thenCompose(this::readNow);"),
             bug(
                     "blocked watch skips revision",
                     "kv-server",

@@ -240,14 +240,23 @@ public final class ReplicatedStore {
 
     /**
      * Compact. Completes when the cluster has agreed on it or, if the request is physical, when this member has freed
-     * the disk space.
+     * the disk space. If only the latter is impossible, fails with {@link KvError#COMPACTED_BUT_NO_SPACE}.
      */
     public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
         CompletableFuture<CompactionResponse> agreed = proposeAsCaller(
                 InternalRequest.newBuilder().setCompaction(request).build(), CompactionResponse.class);
         return request.getPhysical()
-                ? agreed.thenCompose(response -> reclaim().thenApply(reclaimed -> response))
+                ? agreed.thenCompose(response -> reclaimAfterCompaction().thenApply(reclaimed -> response))
                 : agreed;
+    }
+
+    /** To clients, {@link KvError#NO_SPACE} means that a write has had no effect. */
+    private CompletableFuture<Void> reclaimAfterCompaction() {
+        return reclaim()
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        RaftNode.causeOf(failure) instanceof KvException refused && refused.error() == KvError.NO_SPACE
+                                ? new KvException(KvError.COMPACTED_BUT_NO_SPACE)
+                                : failure));
     }
 
     /** Frees the disk space of obsolete data in this member's store. */
@@ -324,9 +333,27 @@ public final class ReplicatedStore {
         return readNow(store::retiredMembers);
     }
 
-    /** Completes when this member has applied everything that was committed at the time of the call. */
+    /**
+     * Completes when this member has applied everything that was committed at the time of the call. Fails at once if it
+     * {@linkplain #isStalled is stalled}, so that clients have time left to ask another member.
+     */
     public CompletableFuture<Long> linearize() {
-        return node.read(RequestTimes.ofRead());
+        return isStalled(node)
+                ? CompletableFuture.failedFuture(new RaftException.TimedOut("this member lacks committed entries"))
+                : node.read(RequestTimes.ofRead());
+    }
+
+    /**
+     * Whether a member has lacked committed entries for seconds, and has none to apply: its disk is full, it waits for a
+     * snapshot, or they arrive slowly. A member that is merely slow at applying them is not stalled. Neither is one without a
+     * leader, which should report that instead.
+     */
+    public static boolean isStalled(RaftNode<?> node) {
+        if (node.entriesBehind() == 0) {
+            return false;
+        }
+        var status = node.status();
+        return status.leader() != 0 && status.appliedIndex() >= status.commitIndex();
     }
 
     /** A permission that a caller needs. */
@@ -421,7 +448,7 @@ public final class ReplicatedStore {
      * call.
      */
     public <T> CompletableFuture<T> read(Read<T> read) {
-        return node.read(RequestTimes.ofRead()).thenCompose(index -> readNow(read));
+        return linearize().thenCompose(index -> readNow(read));
     }
 
     /** A serializable read of a client: reads what this member has applied, once it has caught up after its start. */

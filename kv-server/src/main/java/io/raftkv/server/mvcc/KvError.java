@@ -74,6 +74,10 @@ public enum KvError {
             "RESOURCE_EXHAUSTED", "etcdserver: too many watches on this connection; cancel some, or open another one"),
     NOT_CAPABLE("FAILED_PRECONDITION", "etcdserver: not capable"),
     NO_SPACE("RESOURCE_EXHAUSTED", "etcdserver: mvcc: database space exceeded"),
+    COMPACTED_BUT_NO_SPACE(
+            "RESOURCE_EXHAUSTED",
+            "etcdserver: the request was executed, so the history is compacted, but the disk is too full to free its space;"
+                    + " make room for a copy of the remaining data, then run defrag"),
     CORRUPT("DATA_LOSS", "etcdserver: corrupt cluster"),
     COMPACTED("OUT_OF_RANGE", "etcdserver: mvcc: required revision has been compacted"),
     FUTURE_REVISION("OUT_OF_RANGE", "etcdserver: mvcc: required revision is a future revision");

@@ -2,6 +2,7 @@ package io.raftkv.server.upkeep;
 
 import io.raftkv.client.proto.etcdserverpb.AlarmType;
 import io.raftkv.raft.node.RaftNode;
+import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.observe.Health;
 import io.raftkv.server.observe.HealthProbe;
 import io.raftkv.server.state.MvccStore;
@@ -22,6 +23,10 @@ public record MemberHealth(RaftNode<?> node, MvccStore store) implements HealthP
         }
         if (node.status().leader() == 0) {
             return CompletableFuture.completedFuture(new Health("no leader"));
+        }
+        if (ReplicatedStore.isStalled(node)) {
+            return CompletableFuture.completedFuture(
+                    new Health("this member lacks committed entries; run kvctl diagnose"));
         }
         return node.read().thenApply(index -> Health.GOOD);
     }

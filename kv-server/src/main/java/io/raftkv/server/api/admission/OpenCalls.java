@@ -175,7 +175,7 @@ public final class OpenCalls implements ServerInterceptor {
             }
         }
 
-        /** A physical compaction can fail for lack of space after the cluster has agreed on it. */
+        /** An earlier release, to which a call may be forwarded, answers {@code NO_SPACE} also after it has compacted. */
         private static boolean hadNoEffect(Status status, String method) {
             return KvError.NO_SPACE.text().equals(status.getDescription())
                     && !method.equals(KVGrpc.getCompactMethod().getFullMethodName());

@@ -81,7 +81,7 @@ class ErrorVerdictsTest {
         assertThat(verdict(new KvException(error)))
                 .isEqualTo(
                         switch (error) {
-                            case DONE_BUT_ANSWER_TOO_LARGE -> Verdict.UNKNOWN;
+                            case DONE_BUT_ANSWER_TOO_LARGE, COMPACTED_BUT_NO_SPACE -> Verdict.UNKNOWN;
                             case SESSION_EXPIRED -> Verdict.UNKNOWN; // a lock that was requested and lost
                             case TOO_MANY_REQUESTS, NOT_CAPABLE -> Verdict.NOT_DONE;
                             default -> Verdict.REFUSED;
