@@ -116,15 +116,14 @@ final class ProcessNemesis {
      * concerns no clock.
      */
     List<String> clocksAfter(Fault fault) {
-        boolean isOfClocks =
-                switch (fault) {
-                    case Fault.ClockDrift drift -> true;
-                    case Fault.ClockJump jump -> true;
-                    case Fault.ClockFreeze freeze -> true;
-                    case Fault.ClockStrobe strobe -> true;
-                    case Fault.HealClock heal -> true;
-                    default -> false;
-                };
+        boolean isOfClocks = switch (fault) {
+            case Fault.ClockDrift drift -> true;
+            case Fault.ClockJump jump -> true;
+            case Fault.ClockFreeze freeze -> true;
+            case Fault.ClockStrobe strobe -> true;
+            case Fault.HealClock heal -> true;
+            default -> false;
+        };
         return !isOfClocks
                 ? List.of()
                 : servers.ids().stream()

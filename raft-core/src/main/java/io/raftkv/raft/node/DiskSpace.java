@@ -54,7 +54,12 @@ final class DiskSpace {
     private long handOverAt;
 
     /** @param mayUseReserve whether a command is accepted while others are refused */
-    DiskSpace(FreeSpace space, Predicate<ByteBuffer> mayUseReserve, RaftNodeConfig config, Raft raft, Environment environment) {
+    DiskSpace(
+            FreeSpace space,
+            Predicate<ByteBuffer> mayUseReserve,
+            RaftNodeConfig config,
+            Raft raft,
+            Environment environment) {
         this.space = space;
         this.peers = new FullPeers(raft, environment);
         this.mayUseReserve = mayUseReserve;
@@ -114,7 +119,8 @@ final class DiskSpace {
         }
         // A follower speaks only of its own disk, or it and its leader would confirm each other for ever.
         boolean tellsLeader = message instanceof AppendEntries && !hasRoom();
-        boolean tellsFollower = message instanceof AppendEntriesResponse && raft.isLeader() && message.term() == raft.currentTerm();
+        boolean tellsFollower =
+                message instanceof AppendEntriesResponse && raft.isLeader() && message.term() == raft.currentTerm();
         if (tellsLeader || tellsFollower) {
             peers.sendNotice(message);
         }
