@@ -295,6 +295,9 @@ public final class KvClient implements AutoCloseable {
 
     /**
      * Like {@link #compact}, and waits until the server has freed the space. This may take longer than other requests.
+     *
+     * @throws OutcomeUnknownException that {@linkplain OutcomeUnknownException#hasHappened has happened} if the history is
+     *     compacted, but the disk is too full to free its space
      */
     public CompactResult compactPhysically(long revision) {
         return Blocking.join(compactPhysicallyAsync(revision));

@@ -89,7 +89,7 @@ public final class ServerPort {
     }
 
     /**
-     * The certificate that the server presents, even if it has expired. It may not be verified, so it proves nothing.
+     * The certificate that the server presents, even if it has expired. Untrusted ones count too, so it proves nothing.
      *
      * @return null without TLS, or if the server does not answer
      */

@@ -48,17 +48,22 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
     /** Each keyspace counts its own revisions, so a command for the wrong one would discard the wrong history. */
     private static String shrinkLargestKeyspace(ServerFacts server) {
         double defaultBytes = server.metrics().value("raftkv_db_bytes");
-        var largest = server.metrics().all("raftkv_keyspace_db_bytes").stream()
+        if (Double.isNaN(defaultBytes)) {
+            return shrink("the keyspace that takes the space", "kvctl --keyspace NAME");
+        }
+        return server.metrics().all("raftkv_keyspace_db_bytes").stream()
                 .filter(size -> size.value() > defaultBytes)
                 .max(Comparator.comparingDouble(Metrics.Series::value))
-                .map(size -> size.label("keyspace"));
-        String kvctl = "'kvctl" + largest.map(name -> " --keyspace " + name).orElse("");
-        return "delete keys"
-                + largest.map(name -> " in the keyspace " + name + ", which is the largest there")
-                        .orElse("")
-                + ", then run " + kvctl
-                + " compaction --physical --command-timeout=10m REVISION' with the revision from "
-                + kvctl + " endpoint status -w json'";
+                .map(size -> size.label("keyspace"))
+                .map(name ->
+                        shrink("the keyspace " + name + ", which is the largest there", "kvctl --keyspace " + name))
+                .orElse(shrink("the store", "kvctl"));
+    }
+
+    private static String shrink(String where, String kvctl) {
+        return "delete keys in " + where + ", then discard its history with '" + kvctl
+                + " compaction --physical --command-timeout=10m REVISION'; '" + kvctl
+                + " endpoint status -w json' shows the revision";
     }
 
     /** All members report all alarms, and equal findings are merged. */

@@ -169,6 +169,13 @@ class DiagnosisTest {
     }
 
     @Test
+    void adviceForADiskGuessesNoKeyspaceIfTheirSizesAreUnknown() {
+        b.errors = List.of("ALARM NOSPACE: the disk has 3 MiB left. Free some space");
+
+        assertThat(findings().getFirst().remedy()).contains("'kvctl --keyspace NAME compaction");
+    }
+
+    @Test
     void anUnknownErrorIsPassedOn() {
         b.errors = List.of("something new");
 
