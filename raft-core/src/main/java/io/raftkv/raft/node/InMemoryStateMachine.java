@@ -16,6 +16,7 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -214,7 +215,11 @@ public final class InMemoryStateMachine<R> implements StateMachine<R> {
         var in = new DataInputStream(
                 new ByteArrayInputStream(content.array(), content.arrayOffset(), content.remaining()));
         appliedIndex = in.readLong();
-        state.load(in);
+        try {
+            state.load(in);
+        } catch (EOFException e) { // the content has passed its checksum
+            throw new IOException("the state's load method reads more than its save method has written", e);
+        }
     }
 
     private void replaceFile(ByteBuffer content, long index) {

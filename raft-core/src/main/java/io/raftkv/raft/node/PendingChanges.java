@@ -70,7 +70,8 @@ final class PendingChanges {
             case QUORUM_WOULD_BE_LOST ->
                 "too few voters would be alive after the change; start them first, or force the change";
             case LEARNER_NOT_READY -> "the learner has not caught up with the leader yet; try again later";
-            case IMPOSSIBLE_CHANGE -> "the change does not fit the current members";
+            case IMPOSSIBLE_CHANGE ->
+                "the change does not fit the current members; add only a non-member, and change only a member";
         };
     }
 

@@ -2,6 +2,7 @@ package io.raftkv.raft.storage;
 
 import io.raftkv.common.Internal;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -24,6 +25,7 @@ public final class FileTrouble {
             case NotDirectoryException file -> "not a directory";
             case DirectoryNotEmptyException full -> "the directory is not empty";
             case FileSystemException other when other.getReason() != null -> other.getReason();
+            case ClosedByInterruptException interrupted -> "the thread was interrupted";
             case IOException silent when silent.getMessage() == null -> "I/O error";
             default -> failure.getMessage() == null ? failure.toString() : failure.getMessage();
         };

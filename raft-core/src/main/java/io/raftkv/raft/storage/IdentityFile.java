@@ -61,7 +61,7 @@ final class IdentityFile {
     static void requireSame(Identity found, Identity expected, String what) {
         if (!found.equals(expected)) {
             throw new StorageException(what + " belongs to " + found + ", not to " + expected
-                    + ". Check --data-dir, --name and --initial-cluster-token");
+                    + ". Check the directory, and which member of which cluster this server was started as");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.raft.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
@@ -42,16 +43,18 @@ public final class NioDisk implements Disk {
         try {
             createDurably(directory.toAbsolutePath());
             forceNameOf(directory.toAbsolutePath()); // A process that was killed may have created it just before.
+        } catch (ClosedByInterruptException e) {
+            throw new StorageException("data directory " + directory + " was not opened: " + reason(e), e);
         } catch (IOException e) {
             throw new StorageException(
                     "data directory " + directory + " cannot be created: " + reason(e)
-                            + ". Fix this, or give this server another --data-dir",
+                            + ". Fix this, or give this server another directory (kv-server: --data-dir)",
                     e);
         }
         if (!Files.isWritable(directory)) {
             throw new StorageException(
                     "data directory " + directory + " cannot be written to by user " + System.getProperty("user.name")
-                            + ". Change its owner or mode, or give this server another --data-dir");
+                            + ". Change its owner or mode, or give this server another directory (kv-server: --data-dir)");
         }
         return disk;
     }
@@ -198,7 +201,7 @@ public final class NioDisk implements Disk {
 
     private StorageException inUse() {
         return new StorageException("data directory " + root + " is in use by another running server (its " + LOCK_FILE
-                + " file is locked). Stop that server, or give this one another --data-dir");
+                + " file is locked). Stop that server, or give this one another directory (kv-server: --data-dir)");
     }
 
     /** Keeps every file inside the directory, whatever its name (known bug snapshot-path-traversal). */

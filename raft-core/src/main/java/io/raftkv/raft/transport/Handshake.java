@@ -77,7 +77,8 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
 
     private static String otherCluster(String peer, long its, long ours) {
         return "peer " + peer + " belongs to cluster " + hex(its) + ", not " + hex(ours)
-                + "; check --initial-cluster and --initial-cluster-token";
+                + "; check the address, and that both were started for one cluster (kv-server: --initial-cluster and"
+                + " --initial-cluster-token)";
     }
 
     private static String otherGroup(String peer, long its, long ours) {
@@ -89,9 +90,9 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
         return new Refusal(
                 "other_server",
                 "peer " + remote + " expects server " + hex(to) + " here, but this is server " + hex(config.self())
-                        + "; check --initial-cluster of the peer",
+                        + "; check the addresses in the peer's list of members",
                 "peer " + local + " is server " + hex(config.self()) + ", not " + hex(to)
-                        + "; check --initial-cluster");
+                        + "; check the addresses in this server's list of members");
     }
 
     /** The refusal for a sender that has taken part before, and has no data now. */
@@ -116,8 +117,8 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
         return new Refusal(
                 "unknown_peer",
                 "peer " + remote + " is server " + hex(from)
-                        + ", which is not a member: it was removed, or is missing in --initial-cluster of this server",
+                        + ", which is not a member: it was removed, or is missing in this server's initial members",
                 "peer " + local + ", server " + hex(config.self()) + ", does not know server " + hex(from)
-                        + ": it was removed, or is missing in --initial-cluster of the peer");
+                        + ": it was removed, or is missing in the peer's initial members");
     }
 }

@@ -116,6 +116,21 @@ class InMemoryStateMachineTest {
     }
 
     @Test
+    void loadThatReadsMoreThanWasSavedIsNamed() {
+        var disk = NioDisk.open(directory);
+        new Server(disk).apply(1, 1).machine.persist();
+        var greedy = new Words() {
+            @Override
+            public void load(DataInput in) throws IOException {
+                in.readFully(new byte[1_000]);
+            }
+        };
+
+        assertThatThrownBy(() -> new InMemoryStateMachine<>(disk, greedy))
+                .hasMessageContaining("reads more than its save");
+    }
+
+    @Test
     void commandsAreAppliedInOrderAndAnswered() {
         var server = new Server(simulatedDisk());
         server.requireWordsUpTo(0);

@@ -32,7 +32,7 @@ class DataDirectoryTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessage(
                         "data directory " + directory + " belongs to member 8e9e of cluster 7c1f, not to member abcd of"
-                                + " cluster 7c1f. Check --data-dir, --name and --initial-cluster-token");
+                                + " cluster 7c1f. Check the directory, and which member of which cluster this server was started as");
         assertThatThrownBy(() -> RaftStorage.open(disk, new Identity(0x88ab, 0x8e9e), SMALL_SEGMENTS))
                 .hasMessageContaining("not to member 8e9e of cluster 88ab");
         open(directory).close();

@@ -33,7 +33,7 @@ class NioDiskTest {
             assertThatThrownBy(() -> open(directory))
                     .isInstanceOf(StorageException.class)
                     .hasMessage("data directory " + directory + " is in use by another running server (its LOCK file is"
-                            + " locked). Stop that server, or give this one another --data-dir");
+                            + " locked). Stop that server, or give this one another directory (kv-server: --data-dir)");
             assertThatThrownBy(() -> open(directory.resolve("../" + directory.getFileName())))
                     .isInstanceOf(StorageException.class);
             assertThat(storage.recovered(0).lastLogIndex()).isZero();
@@ -86,7 +86,18 @@ class NioDiskTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessage(
                         "data directory /proc/data cannot be created: no such file or directory. Fix this, or give this"
-                                + " server another --data-dir");
+                                + " server another directory (kv-server: --data-dir)");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void interruptIsNotBlamedOnTheDirectory(@TempDir Path healthy) {
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(() -> NioDisk.open(healthy)).hasMessageEndingWith("the thread was interrupted");
+        } finally {
+            Thread.interrupted();
+        }
     }
 
     private static AutoCloseable lockWhenFree(Disk disk) throws IOException {

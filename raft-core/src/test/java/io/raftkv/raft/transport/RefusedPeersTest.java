@@ -33,7 +33,8 @@ class RefusedPeersTest {
         // Both have been refused several times.
         await().until(() -> one.refusedStreams("other_cluster") > 3 && two.refusedStreams("other_cluster") > 3);
 
-        var hint = "; check --initial-cluster and --initial-cluster-token";
+        var hint = "; check the address, and that both were started for one cluster (kv-server: --initial-cluster and"
+                + " --initial-cluster-token)";
         assertThat(log.lines("refused a connection")).hasSize(2);
         assertThat(log.lines("refused a connection: peer 127.0.0.1:"))
                 .anyMatch(line -> line.endsWith("belongs to cluster 7c1f, not 88ab" + hint))
@@ -57,7 +58,9 @@ class RefusedPeersTest {
                 new MessageEncoder(new Envelopes(CLUSTER, GROUP)).encode(heartbeat(2, 1, 1)), "expects a Hello first");
         assertRefused(hello(2, 1, 9), "uses protocol version 1, this server version 9; upgrade the older one");
         assertRefused(hello.toBuilder().setGroupId(5).build(), "serves group 1, not 5");
-        assertRefused(hello(2, 3, SendMethod.PROTOCOL_VERSION), "is server 1, not 3; check --initial-cluster");
+        assertRefused(
+                hello(2, 3, SendMethod.PROTOCOL_VERSION),
+                "is server 1, not 3; check the addresses in this server's list of members");
         assertRefused(hello(7, 1, SendMethod.PROTOCOL_VERSION), "does not know server 7");
         assertRefused(withAddress(hello(7, 1, SendMethod.PROTOCOL_VERSION), "nowhere"), "does not know server 7");
         assertRefused(withAddress(hello(0, 1, SendMethod.PROTOCOL_VERSION), "n0:2380"), "does not know server 0");
