@@ -20,11 +20,11 @@ import io.raftkv.common.Internal;
 import io.raftkv.raft.http2.CallReset;
 import io.raftkv.raft.http2.ConnectionSettings;
 import io.raftkv.raft.http2.Http2;
+import io.raftkv.raft.tls.HandshakeFailure;
 import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -205,8 +205,7 @@ public final class PeerChannels {
             if (handler != null) {
                 var remote = channel.remoteAddress();
                 handler.handshakeFuture().addListener(handshake -> {
-                    // A client that disconnects without sending anything may only be checking whether the port is open.
-                    if (!handshake.isSuccess() && !(handshake.cause() instanceof ClosedChannelException)) {
+                    if (!handshake.isSuccess() && !HandshakeFailure.isAbandoned(handshake.cause())) {
                         onFailure.accept(remote, Addresses.reason(handshake.cause()));
                     }
                 });

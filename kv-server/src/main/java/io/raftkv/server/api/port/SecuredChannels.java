@@ -8,7 +8,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.raftkv.raft.tls.HandshakeFailure;
 import io.raftkv.raft.transport.LogLimiter;
 import java.net.InetSocketAddress;
-import java.nio.channels.ClosedChannelException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,8 +49,7 @@ final class SecuredChannels {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        // A client that disconnects without sending anything may only be checking whether the port is open.
-        if (!(root instanceof ClosedChannelException)) {
+        if (!HandshakeFailure.isAbandoned(root)) {
             var reason = HandshakeFailure.reason(root, "the client");
             if (limiter.isNews(reason) && channel.remoteAddress() instanceof InetSocketAddress client) {
                 LOG.warn("TLS handshake with a client failed client={} reason=\"{}\"", client.getHostString(), reason);

@@ -2,6 +2,7 @@ package io.raftkv.raft.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import io.raftkv.common.Internal;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.regex.Pattern;
@@ -14,7 +15,19 @@ public final class HandshakeFailure {
     private static final Pattern REFUSAL = Pattern.compile(
             "[aA]lert: (bad_certificate|unsupported_certificate|certificate_(?!required)\\w+|unknown_ca)");
 
+    /** The alert that Java sends if a connection is closed during its handshake. */
+    private static final Pattern CANCELED = Pattern.compile("[aA]lert: user_canceled");
+
     private HandshakeFailure() {}
+
+    /**
+     * Whether the other side has only given up, so that nothing was refused. It may be stopping, or checking whether the port is
+     * open.
+     */
+    public static boolean isAbandoned(Throwable failure) {
+        return failure instanceof ClosedChannelException
+                || CANCELED.matcher(String.valueOf(failure.getMessage())).find();
+    }
 
     /**
      * The reason in a few words.

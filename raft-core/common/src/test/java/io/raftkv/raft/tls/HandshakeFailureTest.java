@@ -20,6 +20,16 @@ class HandshakeFailureTest {
                 .isEqualTo("the client's certificate has expired, NotAfter: Tue Dec 22 08:01:56 UTC 2026");
     }
 
+    @Test
+    void sideThatGivesUpIsNotRefused() {
+        var alert = "Unexpected plaintext alert received: Level: warning; Alert: ";
+
+        assertThat(HandshakeFailure.isAbandoned(new SSLHandshakeException(alert + "user_canceled")))
+                .isTrue();
+        assertThat(HandshakeFailure.isAbandoned(new SSLHandshakeException(alert + "unknown_ca")))
+                .isFalse();
+    }
+
     private static String reason(Exception failure) {
         return HandshakeFailure.reason(failure, "the client");
     }
