@@ -1,5 +1,6 @@
 package io.raftkv.server.members;
 
+import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
@@ -50,7 +51,9 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
         for (long round = 1; ; round++) {
             int answered = refuseIfAnyoneObjects();
             if (beginning.isCompletedExceptionally()) {
-                throw lostData();
+                throw beginning.exceptionNow() instanceof RaftException.Stopped stopped
+                        ? new StartRefusedException(String.valueOf(stopped.getMessage()), stopped)
+                        : lostData();
             }
             if (beginning.isDone() && answered >= enough) {
                 return;
@@ -67,15 +70,17 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
             return;
         }
         var theirs = Long.toHexString(answer.getClusterId());
+        boolean isRestored = identity.origin() == ClusterIdentity.Origin.RESTORED;
         if (answer.getFounding()) {
             throw new StartRefusedException(
                     url + " is forming cluster " + theirs + ", but this server is forming cluster "
                             + identity.hexClusterId()
                             + "; "
-                            + (identity.origin() == ClusterIdentity.Origin.RESTORED ? "the restored backup, " : "")
-                            + "--initial-cluster and --initial-cluster-token must be the same on all initial members");
+                            + (isRestored ? "the restored backup, --bump-revision, " : "")
+                            + "--initial-cluster and --initial-cluster-token must be the same on all initial members"
+                            + (isRestored ? "" : ". After a restore, check --data-dir, which has no data here"));
         }
-        if (identity.origin() == ClusterIdentity.Origin.RESTORED) {
+        if (isRestored) {
             throw new StartRefusedException(url + " is already running and belongs to cluster " + theirs
                     + ", not to the restored cluster " + identity.hexClusterId()
                     + "; restore all members from the same backup, with the same --initial-cluster and"
@@ -86,7 +91,19 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
                 + ", not to the new cluster " + identity.hexClusterId()
                 + " of --initial-cluster-state=new; add this server to the existing cluster (kvctl member add) and"
                 + " start it with --initial-cluster-state=existing, or correct --initial-cluster and"
-                + " --initial-cluster-token. The members are " + NewcomerQuestion.print(answer.getMembersList()));
+                + " --initial-cluster-token. " + ifThisIsAMember(answer) + "The members are "
+                + NewcomerQuestion.print(answer.getMembersList()));
+    }
+
+    /** The cluster of a member has another id than its flags give if it was restored or recovered. */
+    private String ifThisIsAMember(MembersAnswer answer) {
+        return answer.getMembersList().stream()
+                .filter(member -> member.getName().equals(config.name()))
+                .map(member -> "If this is its member " + config.name()
+                        + ", check --data-dir; if the data is lost, use --rebuild-from-peers="
+                        + Long.toHexString(member.getId()) + ". ")
+                .findFirst()
+                .orElse("");
     }
 
     private void refuseIfStarted(MembersAnswer answer) {

@@ -222,6 +222,11 @@ final class ReplicaHandle implements Host, Transport {
     }
 
     @Override
+    public int maxPayloadBytes() {
+        return shared.transport().maxPayloadBytes();
+    }
+
+    @Override
     public void send(Message message) {
         long host = hostOf(message.to());
         if (host != 0) {

@@ -4,7 +4,6 @@ import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -55,7 +54,7 @@ final class Applier<R> implements LoopBody {
 
     private final ConcurrentLinkedQueue<Job<R>> jobs = new ConcurrentLinkedQueue<>();
 
-    /** Reads whose index is not applied yet, in order of arrival. */
+    /** Reads that wait, in order of arrival. This loop serves them and the consensus loop fails them; the first wins. */
     private final ConcurrentLinkedQueue<Readers> readers = new ConcurrentLinkedQueue<>();
 
     private final StateMachine<R> stateMachine;
@@ -166,7 +165,8 @@ final class Applier<R> implements LoopBody {
     @Override
     public long run(long now) {
         applyAll();
-        return serveReaders(now);
+        serveReaders();
+        return WHEN_WOKEN;
     }
 
     private void applyAll() {
@@ -204,7 +204,7 @@ final class Applier<R> implements LoopBody {
                 }
             }
         }
-        List<R> results = commands.isEmpty() ? List.of() : apply(commands, waiting);
+        List<R> results = commands.isEmpty() ? List.of() : callStateMachine(commands, waiting);
         appliedIndex = gathered.getLast().entries().getLast().index();
         metrics.applied(commands.size());
         for (int i = 0; i < commands.size(); i++) {
@@ -220,7 +220,7 @@ final class Applier<R> implements LoopBody {
         }
     }
 
-    private List<R> apply(List<LogEntry> commands, List<@Nullable CompletableFuture<R>> waiting) {
+    private List<R> callStateMachine(List<LogEntry> commands, List<@Nullable CompletableFuture<R>> waiting) {
         try {
             long begin = environment.nanoTime();
             List<R> results = stateMachine.apply(commands, position -> waiting.get(position) != null);
@@ -235,6 +235,12 @@ final class Applier<R> implements LoopBody {
         }
     }
 
+    /** Whether a frame of a stack is that in which the state machine applies commands. */
+    static boolean appliesCommands(StackTraceElement frame) {
+        return frame.getClassName().equals(Applier.class.getName())
+                && frame.getMethodName().equals("callStateMachine");
+    }
+
     private static <R> void failAll(List<@Nullable CompletableFuture<R>> waiting, RaftException reason) {
         for (CompletableFuture<R> answer : waiting) {
             if (answer != null) {
@@ -243,37 +249,60 @@ final class Applier<R> implements LoopBody {
         }
     }
 
-    /** Returns the earliest deadline of the remaining reads. */
-    private long serveReaders(long now) {
-
-        long nextDeadline = WHEN_WOKEN;
-        Iterator<Readers> all = readers.iterator();
-        while (all.hasNext()) {
-            Readers next = all.next();
+    private void serveReaders() {
+        for (Readers next : readers) {
             boolean ready = next.readIndex() <= appliedIndex;
-            if (ready || next.deadline() <= now) {
-                all.remove();
-                waitingReaders.addAndGet(-next.reads().size());
-                next.reads().forEach(read -> answer(read, next.readIndex(), ready));
-            } else {
-                nextDeadline = Math.min(nextDeadline, next.deadline());
+            if (ready) {
+                next.reads().forEach(read -> read.answer().complete(next.readIndex()));
+                forget(next); // only now, so that the others time out if one of their questions blocks
             }
         }
-        return nextDeadline;
     }
 
-    private void answer(PendingReads.PendingRead read, long readIndex, boolean ready) {
-        if (ready) {
-            read.answer().complete(readIndex);
-        } else {
-            read.answer()
-                    .completeExceptionally(new RaftException.TimedOut(
-                            "this server has applied entries up to " + appliedIndex + ", but the read must see entry "
-                                    + readIndex + "; this server is behind, try again or read from another one"));
+    /** Fails the reads whose time is up. The consensus loop calls it, because the state machine may block this one. */
+    void expireReaders(long now) {
+        for (Readers next : readers) {
+            if (next.deadline() <= now) {
+                fail(next, timedOut(next.readIndex()));
+            }
         }
     }
 
-    /** Fails all waiting requests. Called when the loop has stopped. */
+    /** When {@link #expireReaders} must be called next. */
+    long nextDeadline() {
+        long earliest = WHEN_WOKEN;
+        for (Readers next : readers) {
+            earliest = Math.min(earliest, next.deadline());
+        }
+        return earliest;
+    }
+
+    private void fail(Readers waiting, RaftException reason) {
+        forget(waiting);
+        waiting.reads().forEach(read -> read.answer().completeExceptionally(reason));
+    }
+
+    private void forget(Readers answered) {
+        if (readers.remove(answered)) { // unless the other loop was faster
+            waitingReaders.addAndGet(-answered.reads().size());
+        }
+    }
+
+    private RaftException timedOut(long readIndex) {
+        long applied = appliedIndex;
+        return new RaftException.TimedOut(
+                readIndex <= applied
+                        ? "the state machine of this server is busy; try again or read from another one"
+                        : "this server has applied entries up to " + applied + ", but the read must see entry "
+                                + readIndex + "; this server is behind, try again or read from another one");
+    }
+
+    /** Fails all waiting reads, even while this loop runs. */
+    void failReaders(RaftException.Stopped reason) {
+        readers.forEach(next -> fail(next, reason));
+    }
+
+    /** Fails the proposals that were not applied. Called when the loop has stopped. */
     void stop() {
         for (Job<R> job = jobs.poll(); job != null; job = jobs.poll()) {
             if (job instanceof Batch<R> batch) {
@@ -282,8 +311,5 @@ final class Applier<R> implements LoopBody {
                         new RaftException.OutcomeUnknown("the server stopped before it applied the command"));
             }
         }
-        readers.forEach(
-                next -> next.reads().forEach(read -> read.answer().completeExceptionally(ClientRequests.stopped())));
-        readers.clear();
     }
 }

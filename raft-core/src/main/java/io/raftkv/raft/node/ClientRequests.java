@@ -136,12 +136,12 @@ final class ClientRequests<R> {
     }
 
     private boolean tooManyPending() {
-        return pending() + applier.waitingReaders() >= config.maxPendingRequests();
+        return pending() >= config.maxPendingRequests();
     }
 
-    /** The number of requests that wait for the core. */
+    /** The number of requests that wait for the core, and of reads that wait for the applier. */
     int pending() {
-        return proposals.size() + reads.size() + changes.size() + transfer.size();
+        return proposals.size() + reads.size() + changes.size() + transfer.size() + applier.waitingReaders();
     }
 
     /**
@@ -216,18 +216,22 @@ final class ClientRequests<R> {
         proposals.expire(now);
         reads.expire(now);
         changes.expire(now);
+        applier.expireReaders(now);
     }
 
     /** When this loop must run again for client requests, in nanoseconds. */
     long nextDeadline() {
-        return Math.min(changes.nextDeadline(), Math.min(proposals.nextDeadline(), reads.nextDeadline()));
+        return Math.min(
+                Math.min(changes.nextDeadline(), proposals.nextDeadline()),
+                Math.min(reads.nextDeadline(), applier.nextDeadline()));
     }
 
     /** Fails all remaining requests. Called when the loop has stopped. */
-    void stop() {
-        refuseArrivals(stopped());
-        failPending(stopped());
+    void stop(RaftException.Stopped reason) {
+        refuseArrivals(reason);
+        failPending(reason);
         transfer.stop();
+        applier.failReaders(reason);
     }
 
     /** Called in each turn. While this server is removed, requests do not wait for a leader that will never answer. */
@@ -253,9 +257,5 @@ final class ClientRequests<R> {
         List<Arrival<R>> late = new ArrayList<>();
         arrivals.drainTo(late);
         late.forEach(arrival -> arrival.answer().completeExceptionally(reason));
-    }
-
-    static RaftException.Stopped stopped() {
-        return new RaftException.Stopped("the server stopped");
     }
 }

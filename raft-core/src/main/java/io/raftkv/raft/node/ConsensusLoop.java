@@ -1,6 +1,5 @@
 package io.raftkv.raft.node;
 
-import io.raftkv.raft.core.AppendEntries;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.InstallSnapshot;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
@@ -46,6 +44,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
     private final DiskSpace space;
     private final AnnouncedMembers members;
     private final Lag lag = new Lag();
+    private final LostEntries lostEntries;
     private final Participation participation;
     private final Removals removals;
     private final Listeners listeners;
@@ -120,6 +119,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 stateMachine, applier, config.snapshots(), storage.freeSpace(), environment, this, metrics, onFailure);
         this.requests = new ClientRequests<>(config, raft, environment, applier, this::step);
         this.leadership = new LeaderTracker(raft, metrics);
+        this.lostEntries = new LostEntries(raft, metrics);
         this.compaction = new LogCompaction(config, raft, storage, space, this::step);
         this.status = RaftStatus.of(raft, applier.appliedIndex());
         this.participation = new Participation(
@@ -161,9 +161,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         }
     }
 
-    /** Completes when this server may take part in the cluster; exceptionally if it must not. */
-    CompletionStage<Void> participation() {
-        return participation.beginning();
+    Participation participation() {
+        return participation;
     }
 
     /** Accepts a client's request; returns false if too many are waiting already. */
@@ -224,14 +223,15 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         return requests;
     }
 
-    /** Stops the loops in the order of the pipeline, and then fails all requests that are still waiting. */
-    void close() {
+    /** Stops the loops in the order of the pipeline, and fails all requests that are still waiting. */
+    void close(RaftException.Stopped reason) {
         loop.close();
+        status = status.afterStop();
         listeners.close();
         writer.close();
+        requests.stop(reason); // before the loops that wait for the state machine, which may block
         snapshots.loop().close();
         applier.loop().close();
-        requests.stop();
         snapshots.stop();
         applier.stop();
     }
@@ -341,14 +341,12 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         boolean isRemoved = removals.includesSelf();
         requests.setRemoved(isRemoved);
         listeners.observe(status, isRemoved);
-
         return quiesces ? WHEN_WOKEN : Math.min(raft.nextDeadline(), requests.nextDeadline());
     }
 
     private void stepFromPeer(Message message, long now) {
-        if (message instanceof AppendEntries request) {
-            lag.hear(request.leaderCommit());
-        }
+        lag.hear(message);
+        lostEntries.hear(message, now);
         Message admitted = space.admit(message);
         if (admitted == null) {
             return;

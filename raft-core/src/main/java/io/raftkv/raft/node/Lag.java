@@ -1,5 +1,7 @@
 package io.raftkv.raft.node;
 
+import io.raftkv.raft.core.AppendEntries;
+import io.raftkv.raft.core.Message;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,14 +20,16 @@ final class Lag {
 
     private volatile long markedAt;
 
-    /** The leader has committed everything up to this index. */
-    void hear(long leaderCommit) {
-        committed = Math.max(committed, leaderCommit);
+    /** Learns from a leader's messages how much it has committed. */
+    void hear(Message message) {
+        if (message instanceof AppendEntries request) {
+            committed = Math.max(committed, request.leaderCommit());
+        }
     }
 
     /** Must be called in each turn, with the indexes of this server. */
     void observe(long commitIndex, long appliedIndex, long now) {
-        hear(commitIndex);
+        committed = Math.max(committed, commitIndex);
         if (appliedIndex >= mark) {
             markedAt = now;
             mark = committed;

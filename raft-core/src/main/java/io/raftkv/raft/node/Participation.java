@@ -145,9 +145,17 @@ final class Participation implements Transport.Introductions {
         return hasBegun;
     }
 
-    /** Completes when this server may take part in the cluster, or exceptionally if it must not. */
+    /**
+     * Completes when this server may take part in the cluster, or exceptionally if it must not. Each caller gets its own
+     * future, so that the timeout of one does not fail the others.
+     */
     CompletionStage<Void> beginning() {
-        return beginning;
+        return ObservedAnswer.completedOn(Runnable::run, beginning);
+    }
+
+    /** The node has stopped, perhaps before it could take part. */
+    void stop(RaftException.Stopped reason) {
+        beginning.completeExceptionally(reason);
     }
 
     /**

@@ -12,6 +12,8 @@ import io.raftkv.raft.core.RoleName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -40,10 +42,19 @@ final class RaftMetrics {
     private final Counter snapshotsGivenUp;
     private final Counter snapshotBytesSent;
     private final Counter snapshotsInstalled;
+
+    /** False if another running node has registered them, because a registry keeps the first gauge of each name. */
+    private final boolean ownsGauges;
+
+    /** By peer; see {@link LostEntries}. */
+    private final Map<Long, Long> lostEntries = new ConcurrentHashMap<>();
+
+    private final List<Meter> gauges = new ArrayList<>();
     private final List<Meter> peerGauges = new ArrayList<>();
 
     RaftMetrics(MeterRegistry registry) {
         this.registry = registry;
+        this.ownsGauges = registry.find("raft.term").gauge() == null;
         this.leaderChanges = counter(
                 "raft.leader.changes", "How often this server saw a leader appear or disappear, or a new term begin");
         this.leadersSeen = counter("raft.leaders.seen", "Terms in which this server has known a leader");
@@ -92,26 +103,26 @@ final class RaftMetrics {
     }
 
     private void gauge(Supplier<RaftStatus> status, String name, String description, ToLongFunction<RaftStatus> value) {
-        Gauge.builder(name, () -> value.applyAsLong(status.get()))
+        gauges.add(Gauge.builder(name, () -> value.applyAsLong(status.get()))
                 .description(description)
-                .register(registry);
+                .register(registry));
     }
 
     /** Registers a gauge for the length of a queue in front of a stage. */
     void queue(String queue, Supplier<Number> size) {
-        Gauge.builder("raft.queue.size", size)
+        gauges.add(Gauge.builder("raft.queue.size", size)
                 .description(
                         "Length of a queue: messages and requests of the consensus loop, writes of the log writer, batches of"
                                 + " the applier")
                 .tag("queue", queue)
-                .register(registry);
+                .register(registry));
     }
 
     /** Registers a gauge for the proposals that wait for a leader or for their entry. */
     void pendingProposals(Supplier<Number> count) {
-        Gauge.builder("raft.proposals.pending", count)
+        gauges.add(Gauge.builder("raft.proposals.pending", count)
                 .description("Proposals of this server that are not committed yet")
-                .register(registry);
+                .register(registry));
     }
 
     /** Replaces the gauges of the other members: how far each is behind the leader, and how long it has been silent. */
@@ -126,6 +137,12 @@ final class RaftMetrics {
                         "raft.peer.lag.entries",
                         "Entries that the member lacks, as known to the leader; 0 on other servers",
                         peer -> status.get().lastLogIndex() - peer.matchIndex());
+                peerGauge(
+                        status,
+                        server,
+                        "raft.peer.lost.entries",
+                        "Entries that the member has acknowledged to this leader, and has no longer; 0 on other servers",
+                        peer -> lostEntries.getOrDefault(server, 0L));
                 peerGauge(
                         status,
                         server,
@@ -161,6 +178,22 @@ final class RaftMetrics {
                 .description(description)
                 .tag("peer", Long.toHexString(server))
                 .register(registry));
+    }
+
+    /** The gauges of a closed node would hide those of its successor. */
+    void removeGauges() {
+        if (ownsGauges) {
+            gauges.forEach(registry::remove);
+            peerGauges.forEach(registry::remove);
+        }
+    }
+
+    void lostEntries(long peer, long entries) {
+        if (entries == 0) {
+            lostEntries.remove(peer);
+        } else {
+            lostEntries.put(peer, entries);
+        }
     }
 
     void leaderChanged() {

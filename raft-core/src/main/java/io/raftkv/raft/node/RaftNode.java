@@ -45,7 +45,8 @@ public final class RaftNode<R> implements AutoCloseable {
     private final Environment environment;
     private final RaftStorage storage;
     private final ConsensusLoop<R> consensus;
-    private final int maxCommandBytes;
+    private final CommandLimit limit;
+    private final RaftMetrics metrics;
     private final Runnable countFailedProposal;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final AtomicReference<@Nullable Throwable> failureCause = new AtomicReference<>();
@@ -58,13 +59,14 @@ public final class RaftNode<R> implements AutoCloseable {
     private RaftNode(
             RaftNodeConfig config, Environment environment, StateMachine<R> stateMachine, MeterRegistry registry) {
         this.environment = environment;
-        this.maxCommandBytes = config.maxCommandBytes();
+        this.limit = new CommandLimit(
+                config.maxCommandBytes(), environment.transport().maxPayloadBytes(), this::status);
         this.storage = RaftStorage.open(
                 environment.disk(),
                 new Identity(config.clusterId(), config.raft().self()),
                 config.storage());
         try {
-            var metrics = new RaftMetrics(registry);
+            this.metrics = new RaftMetrics(registry);
             this.countFailedProposal = metrics::proposalFailed;
             this.consensus = new ConsensusLoop<>(config, environment, storage, stateMachine, metrics, this::fail);
         } catch (RuntimeException | Error e) {
@@ -77,12 +79,12 @@ public final class RaftNode<R> implements AutoCloseable {
      * Recovers the data on disk and joins the cluster.
      *
      * @param stateMachine receives the committed commands after its {@link StateMachine#appliedIndex()}
-     * @param registry receives the node's meters
+     * @param registry receives the node's meters; closing the node removes its gauges
      * @throws StorageException if the data directory is damaged, in use, or belongs to another server
      */
     public static <R> RaftNode<R> start(
             RaftNodeConfig config, Environment environment, StateMachine<R> stateMachine, MeterRegistry registry) {
-        var node = new RaftNode<>(config, environment, stateMachine, registry);
+        var node = new RaftNode<>(config.fittedTo(environment.transport()), environment, stateMachine, registry);
         try {
             node.consensus.start();
         } catch (RuntimeException | Error e) { // such as a port in use
@@ -100,7 +102,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * @return the result of this server's state machine, or a {@link RaftException}; after {@code OutcomeUnknown} the
      *     command may still take effect. Dependent actions must neither block nor close the node, unless you have called
      *     {@link #completeOn}
-     * @throws IllegalArgumentException if the command is larger than {@link RaftNodeConfig#maxCommandBytes()}
+     * @throws IllegalArgumentException if the command is larger than {@link RaftNodeConfig#maxCommandBytes()}, or than
+     *     the transport can carry to other members
      */
     public CompletableFuture<R> propose(ByteBuffer command) {
         return propose(command, RequestObserver.NONE);
@@ -108,10 +111,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Like {@link #propose(ByteBuffer)}, and tells {@code observer} how far the proposal has come. */
     public CompletableFuture<R> propose(ByteBuffer command, RequestObserver observer) {
-        if (command.remaining() > maxCommandBytes) {
-            throw new IllegalArgumentException("a command of " + command.remaining()
-                    + " bytes is larger than maxCommandBytes, which is " + maxCommandBytes);
-        }
+        limit.check(command.remaining());
         var answer = new ObservedAnswer<R>(observer, countFailedProposal);
         return submit(new ClientRequests.Arrival.OfProposal<>(command.asReadOnlyBuffer(), answer), answer);
     }
@@ -232,10 +232,10 @@ public final class RaftNode<R> implements AutoCloseable {
         consensus.addListener(listener);
     }
 
-    private RaftException stopped() {
+    private RaftException.Stopped stopped() {
         Throwable cause = failureCause.get();
         return cause == null
-                ? ClientRequests.stopped()
+                ? new RaftException.Stopped("the server stopped")
                 : new RaftException.Stopped("the server stopped because it failed: " + cause, cause);
     }
 
@@ -243,13 +243,14 @@ public final class RaftNode<R> implements AutoCloseable {
      * Completes when this node takes part in the cluster. That is at once, except at its first start, when other
      * members must first confirm that it is new. Until then, requests wait as they do without a leader. Completes
      * exceptionally, and the node {@linkplain #failure() fails}, if the server has taken part before and lost its data.
-     * Only a transport that {@linkplain io.raftkv.raft.transport.Transport#introduces introduces} servers can tell.
+     * Only a transport that {@linkplain io.raftkv.raft.transport.Transport#introduces introduces} servers can tell. Fails with
+     * {@code Stopped} if the node is closed first.
      */
     public CompletionStage<Void> participation() {
-        return consensus.participation();
+        return consensus.participation().beginning();
     }
 
-    /** The status of this node as of its last turn. */
+    /** The status of this node as of its last turn. A closed node neither leads nor knows a leader. */
     public RaftStatus status() {
         return consensus.status();
     }
@@ -285,7 +286,8 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /**
      * Completes exceptionally when the node has failed and closed itself, because its disk or its state machine failed
-     * or an invariant was violated. The process should then end.
+     * or an invariant was violated. The process should then end. All callers share this stage, so none may complete or
+     * cancel it, not even with {@code orTimeout}.
      */
     public CompletionStage<Void> failure() {
         return failure;
@@ -347,8 +349,8 @@ public final class RaftNode<R> implements AutoCloseable {
     /**
      * Leaves the cluster's communication, stops all loops and releases the disk. Everything acknowledged is already
      * durable. Requests that are still waiting fail with {@code OutcomeUnknown} or {@code Stopped}. Returns when the
-     * node is closed, even if another thread is closing it. Must not be called from an action that depends on a future
-     * of this node: such actions run on the loops that this method waits for.
+     * node is closed, even if another thread is closing it, and so waits while the state machine is at work. Must not be
+     * called from an action that depends on a future of this node: such actions run on the loops that this method waits for.
      */
     @Override
     public void close() {
@@ -358,10 +360,12 @@ public final class RaftNode<R> implements AutoCloseable {
         }
         try {
             environment.transport().close();
-            consensus.close();
+            consensus.close(stopped());
+            metrics.removeGauges();
             storage.close();
         } finally {
             closed.countDown();
+            consensus.participation().stop(stopped()); // last, because a dependent action may call this method
         }
     }
 

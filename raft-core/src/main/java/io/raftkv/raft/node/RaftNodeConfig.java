@@ -5,6 +5,7 @@ import static io.raftkv.raft.core.Invariants.require;
 import io.raftkv.raft.core.RaftConfig;
 import io.raftkv.raft.core.ReadPolicy;
 import io.raftkv.raft.storage.StorageOptions;
+import io.raftkv.raft.transport.Transport;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -17,9 +18,10 @@ import java.util.function.Consumer;
  * @param storage how the log is stored on disk
  * @param maxPendingRequests how many requests of this server's clients may wait; more are refused at once. Proposals
  *     are also refused if the waiting ones have twice {@code maxUncommittedBytes}
- * @param maxCommandBytes largest command in bytes; the transport must be able to carry it together with {@code
- *     raft.windows().maxAppendBytes()}
- * @param requestTimeout how long a request may wait before it fails
+ * @param maxCommandBytes largest command in bytes. Unless the server is the only member, a command must also fit into
+ *     one message of the transport
+ * @param requestTimeout how long a request may wait before it fails. A command that is committed waits for this
+ *     server's state machine without a limit
  * @param persistEvery how often the state machine makes its state durable, so that the log can be compacted
  * @param snapshots how snapshots are transferred, and how much log is kept for followers that are receiving one
  * @param addresses the members' addresses as this server was given them at its start; by default those in {@code raft}.
@@ -196,6 +198,26 @@ public record RaftNodeConfig(
         return with(draft -> draft.addresses = newAddresses);
     }
 
+    /** This configuration with batches and snapshot chunks that fit into a message. A larger one would never arrive. */
+    RaftNodeConfig fittedTo(Transport transport) {
+        int most = transport.maxPayloadBytes();
+        var windows = raft.windows();
+        return with(draft -> {
+            draft.raft = raft.withWindows(new RaftConfig.Windows(
+                    Math.min(windows.maxAppendBytes(), most),
+                    windows.maxInflightMessages(),
+                    windows.maxInflightBytes(),
+                    windows.maxUncommittedBytes(),
+                    windows.cacheBytes()));
+            draft.snapshots = new Snapshots(
+                    Math.min(snapshots.chunkBytes(), most),
+                    snapshots.windowBytes(),
+                    snapshots.bytesPerSecond(),
+                    snapshots.giveUpAfter(),
+                    snapshots.maxHeldLogBytes());
+        });
+    }
+
     /** The core counts as started this much earlier, and so its first election comes sooner. */
     long headStartNanos(Environment environment) {
         boolean mayHavePromised = raft.readPolicy() instanceof ReadPolicy.Lease;
@@ -204,6 +226,7 @@ public record RaftNodeConfig(
 
     /** The settings that a {@code with} method can change. */
     private final class Draft {
+        RaftConfig raft = raft();
         StorageOptions storage = storage();
         int maxPendingRequests = maxPendingRequests();
         int maxCommandBytes = maxCommandBytes();
@@ -218,7 +241,7 @@ public record RaftNodeConfig(
         change.accept(draft);
         return new RaftNodeConfig(
                 clusterId,
-                raft,
+                draft.raft,
                 draft.storage,
                 draft.maxPendingRequests,
                 draft.maxCommandBytes,

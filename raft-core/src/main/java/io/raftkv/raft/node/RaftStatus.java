@@ -56,6 +56,22 @@ public record RaftStatus(
         return lastLogIndex < firstLogIndex && firstLogIndex <= 2;
     }
 
+    /** A node that has stopped does not lead, and follows nobody. */
+    RaftStatus afterStop() {
+        return new RaftStatus(
+                self,
+                role == RoleName.LEADER ? RoleName.FOLLOWER : role,
+                term,
+                /* leader= */ 0,
+                firstLogIndex,
+                lastLogIndex,
+                commitIndex,
+                appliedIndex,
+                configuration,
+                configurationIsCommitted,
+                List.of());
+    }
+
     RaftStatus withAppliedIndex(long newAppliedIndex) {
         return new RaftStatus(
                 self,

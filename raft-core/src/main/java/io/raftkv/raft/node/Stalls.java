@@ -8,13 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the stack of a node's loop that stands still in an action that depends on a future, or while it waits for one.
- * One thread looks at all nodes of the process. It counts its own looks and not the time, so a process that was suspended
- * is not accused.
+ * Logs the stack of a node's loop that stands still: in an action that depends on a future, while it waits for one, or
+ * for much longer in the state machine's {@code apply}. One thread looks at all nodes of the process. It counts its own
+ * looks and not the time, so a process that was suspended is not accused.
  */
 final class Stalls {
     private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
@@ -27,6 +28,16 @@ final class Stalls {
     /** A turn that this many looks have seen has lasted for two seconds at least. */
     static final int LOOKS = 3;
 
+    /** The same for ten seconds. A large batch of commands may well take two. */
+    static final int LOOKS_IN_APPLY = 11;
+
+    private static final String BLOCKED =
+            "a node has stood still for two seconds, because code that runs on its loop blocks"
+                    + " or is slow; use thenApplyAsync or RaftNode.completeOn, and never wait for the node in apply or query";
+
+    private static final String SLOW_APPLY = "the state machine has been applying commands for ten seconds, and this"
+            + " server's requests wait meanwhile; see in the stack what it waits for";
+
     /** For the loops of this process. */
     static final Stalls ALL = new Stalls(
             stalls -> Thread.ofPlatform().name("raft-stalls").daemon().start(stalls::run),
@@ -36,16 +47,14 @@ final class Stalls {
     static final class Stall extends Exception {
         private static final long serialVersionUID = 1;
 
-        private Stall(String loop, StackTraceElement[] stack) {
-            super("a node has stood still for two seconds, because code that runs on its loop blocks or is slow; use"
-                    + " thenApplyAsync or RaftNode.completeOn, and never wait for the node in apply or query loop="
-                    + loop);
+        private Stall(String what, String loop, StackTraceElement[] stack) {
+            super(what + " loop=" + loop);
             setStackTrace(stack);
         }
     }
 
     /** A turn, and how many looks have seen it. */
-    private record Seen(long turn, int looks) {}
+    private record Seen(long turn, int looks, boolean isReported) {}
 
     private final Consumer<Stalls> starter;
     private final Consumer<Stall> report;
@@ -64,7 +73,7 @@ final class Stalls {
     /** Watches a loop until it is closed, if it is one that completes futures. */
     synchronized void watch(SystemLoop loop) {
         if (WATCHED.contains(loop.name.substring(loop.name.lastIndexOf('/') + 1))) {
-            loops.put(loop, new Seen(0, 0));
+            loops.put(loop, new Seen(0, 0, false));
             if (!isLooking) {
                 isLooking = true;
                 starter.accept(this);
@@ -89,16 +98,26 @@ final class Stalls {
     private Seen lookAt(SystemLoop loop, Seen before) {
         Thread runner = loop.runner;
         long turn = loop.turns;
-        var seen = new Seen(turn, runner == null ? 0 : turn == before.turn() ? before.looks() + 1 : 1);
-        if (runner == null || seen.looks() != LOOKS) {
-            return seen;
+        if (runner == null || turn != before.turn()) {
+            return new Seen(turn, runner == null ? 0 : 1, false);
+        }
+        int looks = before.looks() + 1;
+        if (before.isReported() || looks < LOOKS) {
+            return new Seen(turn, looks, before.isReported());
         }
         StackTraceElement[] stack = runner.getStackTrace();
-        // Without a future, this is the state machine's own long work, such as the installation of a snapshot.
-        if (Stream.of(stack).noneMatch(call -> call.getClassName().startsWith(CompletableFuture.class.getName()))) {
-            return new Seen(turn, LOOKS - 1);
+        String what = describe(stack, looks);
+        if (what != null) {
+            report.accept(new Stall(what, loop.name, stack));
         }
-        report.accept(new Stall(loop.name, stack));
-        return seen;
+        return new Seen(turn, looks, what != null);
+    }
+
+    /** Null for work that may take long, such as the installation of a snapshot. */
+    private static @Nullable String describe(StackTraceElement[] stack, int looks) {
+        if (Stream.of(stack).anyMatch(call -> call.getClassName().startsWith(CompletableFuture.class.getName()))) {
+            return BLOCKED;
+        }
+        return looks >= LOOKS_IN_APPLY && Stream.of(stack).anyMatch(Applier::appliesCommands) ? SLOW_APPLY : null;
     }
 }

@@ -35,9 +35,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -228,6 +230,7 @@ public final class RaftServer implements AutoCloseable {
          * @throws IllegalStateException if it could not join
          */
         public RaftServer start(State<ByteBuffer> state) {
+            Objects.requireNonNull(state, "state");
             var service = new ClientService(identity.clusterId());
             ClientSessions sessions = withSessions(state);
             var server = new RaftServer(open(disk -> new InMemoryStateMachine<>(disk, sessions), service), sessions);
@@ -318,6 +321,10 @@ public final class RaftServer implements AutoCloseable {
                             .withServices(servesClients ? List.of(service.limited()) : List.of()));
             var meters = registry == null ? new CompositeMeterRegistry() : registry; // an empty one records nothing
             var disk = NioDisk.open(directory);
+            if (!contacts.isEmpty() && Identity.of(disk).isEmpty()) {
+                // Once the node has started, the directory belongs to these ids, even if they are wrong.
+                askCluster(client -> client.status().thenApply(status -> isMember(status.configuration())));
+            }
             var environment = new SystemEnvironment("raft-" + id, disk, new GrpcTransport(network, meters));
             RaftNode<R> started = RaftNode.start(config, environment, stateMachine.apply(disk), meters);
             started.completeOn(Thread::startVirtualThread);
@@ -329,13 +336,27 @@ public final class RaftServer implements AutoCloseable {
             if (contacts.isEmpty() || !started.status().configuration().equals(Configuration.NONE)) {
                 return;
             }
-            try (var client = new RaftClient(identity.clusterId(), contacts, security, Session.DEFAULT_TIMEOUT)) {
+            try {
                 // The look at the members makes it safe to repeat a change whose outcome is unknown.
-                new Retries(Session.Clock.SYSTEM, Session.DEFAULT_TIMEOUT, Retries.AfterUnknown.REPEAT)
-                        .run(() -> client.members().thenCompose(known -> add(known, client)))
-                        .join();
+                askCluster(client -> new Retries(
+                                Session.Clock.SYSTEM, Session.DEFAULT_TIMEOUT, Retries.AfterUnknown.REPEAT)
+                        .run(() -> client.members().thenCompose(known -> add(known, client))));
             } catch (RuntimeException e) {
                 started.close();
+                throw e;
+            }
+        }
+
+        private CompletableFuture<Configuration> add(Configuration known, RaftClient client) {
+            return isMember(known)
+                    ? CompletableFuture.completedFuture(known)
+                    : client.changeMembers(MembershipChange.of(new Step.Join(identity.serverId(), address)));
+        }
+
+        private void askCluster(Function<RaftClient, CompletableFuture<?>> request) {
+            try (var client = new RaftClient(identity.clusterId(), contacts, security, Session.DEFAULT_TIMEOUT)) {
+                request.apply(client).join();
+            } catch (CompletionException e) {
                 Throwable cause = RaftNode.causeOf(e);
                 throw new IllegalStateException(
                         "server " + identity.serverId() + " could not join through " + contacts + ": "
@@ -344,16 +365,14 @@ public final class RaftServer implements AutoCloseable {
             }
         }
 
-        private CompletableFuture<Configuration> add(Configuration known, RaftClient client) {
+        /** @throws IllegalArgumentException if another server has this one's id */
+        private boolean isMember(Configuration known) {
             long id = identity.serverId();
-            if (!known.contains(id)) {
-                return client.changeMembers(MembershipChange.of(new Step.Join(id, address)));
-            }
-            if (!address.equals(known.addresses().get(id))) {
+            if (known.contains(id) && !address.equals(known.addresses().get(id))) {
                 throw new IllegalArgumentException("the member at "
                         + known.addresses().get(id) + " has this id; choose one that the cluster has never used");
             }
-            return CompletableFuture.completedFuture(known);
+            return known.contains(id);
         }
     }
 }

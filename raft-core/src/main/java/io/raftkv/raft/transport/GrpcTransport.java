@@ -33,6 +33,9 @@ public final class GrpcTransport implements SharedTransport {
 
     private static final long STOP_MILLIS = 300;
 
+    /** More than all the fields around the entries or the snapshot chunk of a message. */
+    private static final int ENVELOPE_BYTES = 256;
+
     private final GrpcTransportConfig config;
     private final EventLoops loops;
     private final TransportContext context;
@@ -93,6 +96,11 @@ public final class GrpcTransport implements SharedTransport {
      */
     public void start() {
         start(Receiver.NONE);
+    }
+
+    @Override
+    public int maxPayloadBytes() {
+        return Math.max(1, config.maxMessageBytes() - ENVELOPE_BYTES);
     }
 
     @Override

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
  *     are tried in turn. An unresolved address is looked up before each attempt to connect, so a peer is found again
  *     after its name has moved. The JVM caches lookups, by default for 30 s, and for 10 s if the name was unknown; see
  *     the security properties {@code networkaddress.cache.ttl} and {@code networkaddress.cache.negative.ttl}
- * @param maxMessageBytes size limit for one message on the wire, the same on all servers; must exceed the largest entry
- *     and the bytes of entries that a leader sends at once
+ * @param maxMessageBytes size limit for one message on the wire, the same on all servers. A node sends smaller
+ *     batches and snapshot chunks if necessary, and refuses commands that do not fit
  * @param maxQueuedBytesPerPeer how many bytes of messages may wait for one peer's connection; further messages are
  *     dropped. A message of any size is accepted if the queue is empty
  * @param maxQueuedSnapshotBytesPerPeer the same limit for snapshot messages, which have their own connection

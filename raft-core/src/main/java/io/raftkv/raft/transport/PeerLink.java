@@ -355,7 +355,7 @@ final class PeerLink {
         var kind = envelope.getMessageCase();
         if (context.logLimiter().isNews(List.of(peer, kind))) {
             log.warn(
-                    "dropped a message larger than maxMessageBytes; set it above the size of the largest entry and snapshot chunk"
+                    "dropped a message larger than maxMessageBytes; set it above the size of the largest entry"
                             + " peer={} kind={} bytes={} maxMessageBytes={}",
                     hex(peer),
                     kind,

@@ -90,6 +90,14 @@ public interface Transport extends AutoCloseable {
         return false;
     }
 
+    /**
+     * The most that one message can carry, in bytes: of log entries, as {@link
+     * io.raftkv.raft.core.LogEntry#sizeInBytes()} counts them, or of a snapshot. At least 1. A node keeps to it.
+     */
+    default int maxPayloadBytes() {
+        return Integer.MAX_VALUE;
+    }
+
     /** Like {@link #start(Receiver)}, for a transport that introduces servers to each other. */
     default void start(Receiver receiver, Introductions introductions) {
         start(receiver);

@@ -72,6 +72,40 @@ class ApplierTest {
         assertThat(ask(1, false)).isNotDone();
     }
 
+    @Test
+    void readsTimeOutWhileTheApplierCannotRun() {
+        handOver(2);
+        var applied = ask(1, true);
+        var missing = ask(2, false);
+        assertThat(applier.nextDeadline()).isOne();
+        applier.expireReaders(0);
+        assertThat(applier.waitingReaders()).isEqualTo(2);
+
+        applier.expireReaders(1);
+
+        assertThat(applied.exceptionNow())
+                .isInstanceOf(RaftException.TimedOut.class)
+                .hasMessageContaining("busy");
+        assertThat(missing.exceptionNow()).hasMessageContaining("must see entry 2");
+        applier.run(2);
+        assertThat(applier.waitingReaders()).isZero();
+    }
+
+    @Test
+    void readBehindABlockingQuestionOfItsGroupTimesOut() {
+        var first = new CompletableFuture<Long>();
+        var second = new CompletableFuture<Long>();
+        var unused = first.thenRun(() -> applier.expireReaders(1)); // what the consensus loop would do meanwhile
+        applier.read(new Applier.Readers(
+                1,
+                List.of(new PendingReads.PendingRead(first, true, 1), new PendingReads.PendingRead(second, false, 1))));
+
+        applier.run(0);
+
+        assertThat(second.exceptionNow()).isInstanceOf(RaftException.TimedOut.class);
+        assertThat(applier.waitingReaders()).isZero();
+    }
+
     private void handOver(long index) {
         var entry = LogEntry.noOp(index, 1);
         applier.apply(new Applier.Batch<>(List.of(entry), List.of(new CompletableFuture<>()), entry.sizeInBytes()));

@@ -3,11 +3,18 @@ package io.raftkv.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.raft.core.EntryType;
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.storage.NioDisk;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StallsTest {
     private final List<Stalls.Stall> reported = new ArrayList<>();
@@ -18,7 +25,7 @@ class StallsTest {
     void blockingActionIsReportedOnceWithItsStack() {
         var answer = new CompletableFuture<Long>();
         var unused = answer.thenRun(this::blockingCallback);
-        lookWhile(() -> answer.complete(1L));
+        lookWhile(() -> answer.complete(1L), Stalls.LOOKS);
 
         assertThat(reported).singleElement().satisfies(stall -> {
             assertThat(stall).hasMessageContainingAll("completeOn", "loop=n1/raft-applier");
@@ -29,17 +36,38 @@ class StallsTest {
     }
 
     @Test
-    void longWorkOfTheStateMachineIsNoStall() {
-        lookWhile(this::blockingCallback);
+    void otherLongWorkOfTheStateMachineIsNoStall() {
+        lookWhile(this::blockingCallback, Stalls.LOOKS);
 
         assertThat(reported).isEmpty();
+    }
+
+    @Test
+    void stateMachineThatBlocksInApplyIsReportedLater(@TempDir Path directory) {
+        var disk = NioDisk.open(directory);
+        var applier = new Applier<>(
+                new InMemoryStateMachine<>(disk, new Gated(gate)),
+                0,
+                1 << 20,
+                new SystemEnvironment("test", disk, new NoNetwork()),
+                new RaftMetrics(new SimpleMeterRegistry()),
+                () -> {},
+                failure -> {});
+        var entry = new LogEntry(1, 1, EntryType.COMMAND, 0, 0, ByteBuffer.allocate(0));
+        applier.apply(new Applier.Batch<>(List.of(entry), List.of(new CompletableFuture<>()), entry.sizeInBytes()));
+
+        lookWhile(() -> applier.run(0), Stalls.LOOKS_IN_APPLY);
+
+        assertThat(reported)
+                .singleElement()
+                .satisfies(stall -> assertThat(stall).hasMessageContaining("applying commands"));
     }
 
     private void blockingCallback() {
         gate.acquireUninterruptibly();
     }
 
-    private void lookWhile(Runnable work) {
+    private void lookWhile(Runnable work, int earliestReport) {
         var loop = new ThreadLoop(
                 "n1/raft-applier",
                 now -> {
@@ -50,9 +78,9 @@ class StallsTest {
         stalls.watch(loop);
         loop.start();
         await().until(gate::hasQueuedThreads);
-        for (int looks = 1; looks <= 3 * Stalls.LOOKS; looks++) {
+        for (int looks = 1; looks <= 2 * Stalls.LOOKS_IN_APPLY; looks++) {
             assertThat(stalls.look()).isTrue();
-            assertThat(looks >= Stalls.LOOKS || reported.isEmpty()).isTrue();
+            assertThat(looks >= earliestReport || reported.isEmpty()).isTrue();
         }
         gate.release();
         loop.close();

@@ -42,6 +42,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftServerTest {
     private static final long CLUSTER = 7;
     private static final int MIB = 1 << 20;
+    private static final int SESSION_BYTES = 41;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ByteBuffer QUESTION = ByteBuffer.allocate(0);
 
@@ -144,6 +148,82 @@ class RaftServerTest {
         });
 
         assertThat(refusal).succeedsWithin(PATIENCE).isInstanceOf(RaftException.Removed.class);
+    }
+
+    @Test
+    void joinWithAWrongIdLeavesTheDirectoryFitForTheCorrectedOne() {
+        startAlone();
+        Path data = directory.resolve("joins");
+        assertThatThrownBy(() -> RaftServer.builder(8, 2, address(2), data)
+                        .join(address(1))
+                        .start(new Sum()))
+                .hasMessageContaining("another cluster");
+        assertThatThrownBy(() -> RaftServer.builder(CLUSTER, 1, address(2), data)
+                        .join(address(1))
+                        .start(new Sum()))
+                .hasMessageContaining("has this id");
+
+        servers.put(
+                2L,
+                RaftServer.builder(CLUSTER, 2, address(2), data)
+                        .join(address(1))
+                        .start(new Sum()));
+
+        assertThat(servers.get(2L).propose(bytes(1)).join()).isEqualTo(bytes(1));
+    }
+
+    @Test
+    void waitForTheFirstMembersEndsWhenTheServerIsClosedAndNotByTheTimeoutOfAnotherCaller() {
+        servers.put(
+                1L,
+                builder(CLUSTER, 1)
+                        .bootstrap(address(1), address(2), address(3))
+                        .start(new Sum()));
+        var node = servers.get(1L).node();
+        var waiting = node.participation().toCompletableFuture();
+        var unused = waiting.whenComplete((nothing, stopped) -> node.close());
+        assertThatThrownBy(node.participation().toCompletableFuture().orTimeout(1, TimeUnit.MILLISECONDS)::join)
+                .hasCauseInstanceOf(TimeoutException.class);
+
+        node.close();
+
+        assertThat(waiting.exceptionNow()).isInstanceOf(RaftException.Stopped.class);
+    }
+
+    @Test
+    void nodeKeepsToTheMessageLimitOfItsTransport() {
+        int limit = 4 << 10;
+        LongConsumer start = id -> servers.put(
+                id,
+                builder(CLUSTER, id)
+                        .bootstrap(address(1), address(2), address(3))
+                        .configureTransport(transport -> transport.withLimits(limit, 64 * MIB))
+                        .start(new Zeros()));
+        start.accept(1);
+        start.accept(2);
+        var server = servers.get(1L);
+        assertThatThrownBy(() -> server.node().propose(ByteBuffer.allocate(limit)))
+                .hasMessageContaining("3776 that the transport can carry");
+        for (int i = 0; i < 10; i++) {
+            var unused =
+                    server.propose(ByteBuffer.allocate(3776 - SESSION_BYTES)).join();
+        }
+
+        start.accept(3); // needs all of them at once
+
+        await().until(() -> servers.get(3L).node().status().appliedIndex() > 10);
+    }
+
+    @Test
+    void onlyMemberTakesCommandsThatItsTransportCouldNotCarry() {
+        servers.put(
+                1L,
+                builder(CLUSTER, 1)
+                        .bootstrap(address(1))
+                        .configureTransport(transport -> transport.withLimits(4 << 10, MIB))
+                        .start(new Zeros()));
+
+        assertThat(servers.get(1L).propose(ByteBuffer.allocate(MIB))).succeedsWithin(PATIENCE);
     }
 
     @Test

@@ -1,0 +1,72 @@
+package io.raftkv.raft.node;
+
+import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
+import io.raftkv.raft.core.AppendEntriesResponse.Rejected;
+import io.raftkv.raft.core.Message;
+import io.raftkv.raft.core.Raft;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a leader report a follower that lacks entries which it has acknowledged: it was started from an older copy of its data,
+ * or its disk ignores fsync. Raft assumes that this cannot happen, so {@code matchIndex} never falls (P Figure 2). The core
+ * takes such a follower's rejections for late ones, and the follower gets no further until the next term.
+ *
+ * <p>A late rejection is soon followed by an acceptance. So only a long run of them counts. Used only by the consensus loop.
+ */
+final class LostEntries {
+    private static final Logger LOG = LoggerFactory.getLogger(LostEntries.class);
+
+    /** A run must have so many rejections, and last for an election timeout. */
+    private static final int REJECTIONS = 10;
+
+    private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Rejections of acknowledged entries, without an acceptance between them. */
+    private record Run(long term, long rejections, long reportAt) {}
+
+    private final Raft raft;
+    private final RaftMetrics metrics;
+
+    /** By follower. Usually empty. */
+    private final Map<Long, Run> runs = new HashMap<>();
+
+    LostEntries(Raft raft, RaftMetrics metrics) {
+        this.raft = raft;
+        this.metrics = metrics;
+    }
+
+    /** Must be called with each message from a peer. */
+    void hear(Message message, long now) {
+        if (message instanceof Rejected rejected && rejected.term() == raft.currentTerm()) {
+            raft.progress().stream()
+                    .filter(peer -> peer.server() == rejected.from() && rejected.prevLogIndex() <= peer.matchIndex())
+                    .forEach(peer -> count(rejected, peer.matchIndex(), now));
+        } else if (message instanceof Accepted && !runs.isEmpty() && runs.remove(message.from()) != null) {
+            metrics.lostEntries(message.from(), 0);
+        }
+    }
+
+    private void count(Rejected rejected, long matchIndex, long now) {
+        Run run = runs.get(rejected.from());
+        if (run == null || run.term() != rejected.term()) {
+            run = new Run(
+                    rejected.term(), 0, now + raft.config().electionTimeout().toNanos());
+        }
+        long rejections = run.rejections() + 1;
+        boolean isDue = rejections >= REJECTIONS && now >= run.reportAt();
+        runs.put(rejected.from(), new Run(run.term(), rejections, isDue ? now + REMINDER_NANOS : run.reportAt()));
+        if (isDue) {
+            metrics.lostEntries(rejected.from(), matchIndex - rejected.hint().index());
+            LOG.warn(
+                    "a member has lost entries that it had acknowledged, because it runs with an older copy of its data or"
+                            + " its disk ignores fsync; stop it, and replace it by a new member peer={} acknowledged={} has={}",
+                    Long.toHexString(rejected.from()),
+                    matchIndex,
+                    rejected.hint().index());
+        }
+    }
+}
