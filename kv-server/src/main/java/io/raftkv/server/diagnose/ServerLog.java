@@ -71,6 +71,11 @@ final class ServerLog {
                     "has lost its data",
                     "check that its disk is mounted. If the data is gone, start it with --rebuild-from-peers"),
             new Rule(
+                    Problem.DATA_LOST,
+                    "^a member has lost entries that it had acknowledged",
+                    "found a member with an older copy of its data",
+                    "stop that member, and start it with --rebuild-from-peers"),
+            new Rule(
                     Problem.DATA_DAMAGED,
                     "'A damaged member'|is damaged, so the server cannot tell",
                     "has damaged data",

@@ -47,6 +47,15 @@ class ServerLogTest {
     }
 
     @Test
+    void aMemberThatHasLostEntriesIsReportedUntilItIsReplaced() {
+        var lost =
+                line("WARN", "a member has lost entries that it had acknowledged, because it runs with peer=a has=3");
+
+        assertThat(problems(STARTED, lost)).containsExactly(Problem.DATA_LOST);
+        assertThat(problems(STARTED, lost, line("INFO", "peer removed peer=a"))).isEmpty();
+    }
+
+    @Test
     void aMemberThatWasRemovedIsNotMissed() {
         assertThat(problems(
                         STARTED,

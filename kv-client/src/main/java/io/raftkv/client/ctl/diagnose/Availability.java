@@ -51,6 +51,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
         }
         facts.servers().forEach(this::checkRefusals);
         facts.servers().forEach(this::checkProgress);
+        facts.members().forEach(this::checkLostEntries);
         checkLeaderChanges();
     }
 
@@ -70,7 +71,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             waiting.forEach(silence -> report(
                     Problem.NO_ANSWER,
                     "the server at " + silence.endpoint() + " runs, but is " + silence.reason(),
-                    "if the cluster is new, start all its members. Otherwise first check that their volumes are"
+                    "if the cluster is new or restored, start all its members. Otherwise first check that their volumes are"
                             + " mounted, because servers without data can form a new, empty cluster"));
         } else if (running.isEmpty()) {
             report(
@@ -239,6 +240,19 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.MEMBER_BEHIND,
                     facts.name(server) + " is " + ownReport.orElse(behind + Resources.BEHIND),
                     CATCH_UP);
+        }
+    }
+
+    private void checkLostEntries(Member member) {
+        var id = Long.toHexString(member.id());
+        if (facts.servers().stream()
+                .anyMatch(server -> server.metrics().where("peer", id).value("raft_peer_lost_entries") > 0)) {
+            report(
+                    Problem.DATA_LOST,
+                    facts.name(member.id())
+                            + " has lost entries that it had acknowledged: it runs with an older copy of its data, or its disk ignores fsync",
+                    "stop it, and start it with --rebuild-from-peers=" + id
+                            + ". A new leader would only hide the problem");
         }
     }
 

@@ -54,6 +54,13 @@ class DiagnosisTest {
         assertOnly(Problem.DATA_LOST, "c (c) runs without its data");
     }
 
+    @Test
+    void aMemberWithOlderDataThanItHasAcknowledgedIsToBeRebuilt() {
+        a.metrics = "raft_peer_lost_entries{peer=\"b\"} 0\nraft_peer_lost_entries{peer=\"c\"} 5";
+
+        assertOnly(Problem.DATA_LOST, "c (c) has lost entries that it had acknowledged");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "localhost, http://127.0.0.1:2379",
