@@ -123,7 +123,8 @@ public final class Admission {
     private void check(NewcomerRequest newcomer) {
         var token = identity.token().isEmpty() ? config.cluster().token() : identity.token();
         if (!newcomer.getToken().equals(token)) {
-            throw new RefusedException("this cluster has another --initial-cluster-token");
+            throw new RefusedException("this cluster has another --initial-cluster-token"
+                    + (identity.origin() == ClusterIdentity.Origin.RESTORED ? ", that of its restore" : ""));
         }
         var urls = PeerUrls.canonical(newcomer.getPeerUrlsList());
         if (urls.size() > 1) {

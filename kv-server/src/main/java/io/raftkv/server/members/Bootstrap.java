@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Bootstraps a server: finds out which member it is, before the server takes part in the cluster. The data directory takes precedence
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * cluster.
  */
 public final class Bootstrap {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
 
     private final ServerConfig config;
     private final PeerClient peers;
@@ -191,6 +195,13 @@ public final class Bootstrap {
                     + (written.token().isEmpty() ? "" : ", token " + written.token()) + ", not to " + config.name()
                     + ", token " + token
                     + "; check --data-dir, --name and --initial-cluster-token");
+        }
+        if (written.origin() == ClusterIdentity.Origin.RESTORED
+                && start instanceof ClusterStart.Searching
+                && !token.equals(written.token())) {
+            LOG.warn(
+                    "--initial-cluster-token is not the token of the restore, so a server with these flags cannot join or"
+                            + " replace itself; give all servers the token of the restore");
         }
     }
 
