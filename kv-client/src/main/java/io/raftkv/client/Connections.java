@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import java.util.List;
@@ -123,10 +124,16 @@ final class Connections implements AutoCloseable {
      * Cancels a started call if it has no connection in time. The operating system accepts connections even for a
      * stopped process, and gRPC alone would then wait for the first frame.
      */
-    void cancelUnlessConnected(ClientCall<?, ?> call, Departure departure) {
+    void cancelUnlessConnected(ManagedChannel channel, ClientCall<?, ?> call, Departure departure) {
         environment.schedule(dialNanos, () -> {
             if (!departure.isPossible()) {
-                call.cancel("connecting took longer than " + TimeUnit.NANOSECONDS.toMillis(dialNanos) + " ms", null);
+                long millis = TimeUnit.NANOSECONDS.toMillis(dialNanos);
+                call.cancel(
+                        channel.getState(false) == ConnectivityState.READY // so it waits in KeyspaceCheck
+                                ? "the server has not reached the keyspace within " + millis
+                                        + " ms; it may have no leader"
+                                : "connecting took longer than " + millis + " ms",
+                        null);
             }
         });
     }

@@ -45,7 +45,8 @@ final class FailureText {
     static String ofRefusal(Endpoint endpoint, Status refusal) {
         String text = refusal.getDescription() == null ? refusal.getCode().name() : refusal.getDescription();
         return refusal.getCode() == Status.Code.UNIMPLEMENTED
-                ? endpoint + " does not offer this request; is it a port for clients? (" + text + ")"
+                ? endpoint + " does not offer this request; is it a port for clients? Is its server too old? (" + text
+                        + ")"
                 : text;
     }
 }

@@ -10,6 +10,7 @@ import io.raftkv.client.proto.raftkv.MoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.OkToStopRequest;
 import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * those of {@link KvClient}.
  */
 public final class Keyspaces {
+    /** Twice the 7 s for which a server waits for a machine that hangs, because an attempt gets only half of the time. */
+    private static final Duration WAIT_FOR_SILENT_MACHINES = Duration.ofSeconds(14);
+
     private final RequestSender sender;
     private final boolean isDryRun;
 
@@ -146,7 +150,8 @@ public final class Keyspaces {
 
     /**
      * Why a machine must not go down now; empty if every keyspace, including the first, keeps a majority of current replicas
-     * without it. The answer holds for one machine at a time.
+     * without it. The answer holds for one machine at a time. May take 14 s longer than the request timeout, because the
+     * server waits for machines that hang.
      *
      * @param restart whether it will return with its data. A keyspace that is too small to go on without it may then pause
      */
@@ -155,7 +160,11 @@ public final class Keyspaces {
                 .setMachine(machine)
                 .setRestart(restart)
                 .build();
-        return List.copyOf(Blocking.join(sender.send(KeyspacesGrpc.getOkToStopMethod(), request, RequestKind.READ))
+        return List.copyOf(Blocking.join(sender.send(
+                        KeyspacesGrpc.getOkToStopMethod(),
+                        request,
+                        RequestKind.READ,
+                        sender.requestTimeout().plus(WAIT_FOR_SILENT_MACHINES)))
                 .getObstaclesList());
     }
 

@@ -167,7 +167,7 @@ final class UnaryCall<Q, A> {
         call.halfClose();
         // Only after the start: a cancelled call could no longer be started. A probe has no other server to turn to.
         if (kind != RequestKind.PROBE && channel.getState(false) != ConnectivityState.READY) {
-            connections.cancelUnlessConnected(call, departure);
+            connections.cancelUnlessConnected(channel, call, departure);
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftkv.client;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.raftkv.client.proto.etcdserverpb.KVGrpc;
@@ -414,6 +415,7 @@ public final class Watcher implements AutoCloseable {
     private final class Stream extends ClientCall.Listener<WatchResponse> {
         private final int position;
         private final Departure departure = new Departure();
+        private final ManagedChannel channel;
         private final ClientCall<WatchRequest, WatchResponse> call;
         private final String token;
         private volatile boolean hasAnswered;
@@ -424,9 +426,9 @@ public final class Watcher implements AutoCloseable {
         Stream(int position, String token) {
             this.position = position;
             this.token = token;
-            this.call = connections
-                    .channel(position)
-                    .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withStreamTracerFactory(departure));
+            this.channel = connections.channel(position);
+            this.call =
+                    channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withStreamTracerFactory(departure));
         }
 
         void start(WatchRequest request) {
@@ -438,7 +440,7 @@ public final class Watcher implements AutoCloseable {
             call.start(this, headers);
             call.request(1);
             call.sendMessage(request);
-            connections.cancelUnlessConnected(call, departure);
+            connections.cancelUnlessConnected(channel, call, departure);
             connections.environment().schedule(patience().toNanos(), () -> {
                 if (!hasAnswered) {
                     call.cancel("the watch was not accepted in time", null);

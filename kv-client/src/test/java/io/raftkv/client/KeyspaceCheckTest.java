@@ -2,6 +2,7 @@ package io.raftkv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -37,6 +38,7 @@ class KeyspaceCheckTest {
     private volatile Status refusal = Status.OK;
     private volatile String served = "events";
     private volatile boolean echoes = true;
+    private volatile boolean hangs;
     private Server server = listen(0);
     private final Endpoint endpoint = new Endpoint("127.0.0.1", server.getPort());
 
@@ -125,6 +127,18 @@ class KeyspaceCheckTest {
     }
 
     @Test
+    void serverThatCannotReachTheKeyspaceIsNotBlamedOnTheConnection() {
+        hangs = true;
+        var config = new KvClientConfig(List.of(endpoint), Duration.ofMillis(200), Duration.ofSeconds(1));
+
+        await().untilAsserted(() -> {
+            try (var client = new KvClient(config.withKeyspace("events"))) {
+                assertThatThrownBy(() -> client.get("k")).hasMessageContaining("has not reached the keyspace");
+            }
+        });
+    }
+
+    @Test
     void responseThatDoesNotRepeatTheNameIsNotUsed() {
         echoes = false;
         try (var client = client("events", endpoint)) {
@@ -140,6 +154,9 @@ class KeyspaceCheckTest {
                     @Override
                     public void which(WhichKeyspaceRequest request, StreamObserver<WhichKeyspaceResponse> answer) {
                         questions.incrementAndGet();
+                        if (hangs) {
+                            return;
+                        }
                         if (refusal.isOk()) {
                             answer.onNext(WhichKeyspaceResponse.newBuilder()
                                     .setName(served)
