@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.RangeRequest;
+import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.node.RaftException;
+import io.raftkv.raft.node.StateMachine;
+import io.raftkv.raft.sim.ObservedStateMachine;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
@@ -16,6 +19,7 @@ import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.store.memory.MemoryStore;
 import io.raftkv.server.upkeep.MemberHealth;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,12 +32,10 @@ class StalledMemberTest {
 
     private final Simulation simulation = new Simulation(1);
     private final Map<Long, MvccStore> stores = Map.of(1L, newStore(), 2L, newStore(), 3L, newStore());
-    private final SimulatedCluster<KvResult> cluster = new SimulatedCluster<>(
-            simulation,
-            3,
-            new Trace(0),
-            (id, disk) -> new KvStateMachine(stores.get(id), simulation.random("snapshots")));
+    private final SimulatedCluster<KvResult> cluster =
+            new SimulatedCluster<>(simulation, 3, new Trace(0), (id, disk) -> stateMachineOf(id));
     private long full;
+    private boolean isSlow;
 
     @BeforeEach
     void missAPut() {
@@ -89,6 +91,31 @@ class StalledMemberTest {
         letPass(8);
 
         assertThat(read.exceptionNow()).isInstanceOf(RaftException.NoLeader.class);
+    }
+
+    @Test
+    void memberThatHasTheEntriesAndOnlyAppliesThemSlowlyIsNotStalled() {
+        isSlow = true;
+        cluster.disk(full).repair();
+        letPass(2);
+        var unused = requestsAt(cluster.leaders().getFirst())
+                .put(PutRequest.newBuilder().setKey(KEY).build());
+        letPass(8);
+
+        assertThat(cluster.node(full).entriesBehind()).isPositive();
+        assertThat(requestsAt(full).range(GET)).isNotDone();
+    }
+
+    /** A simulated loop waits for the time that it has kept the disk busy. */
+    private StateMachine<KvResult> stateMachineOf(long id) {
+        return new ObservedStateMachine<>(new KvStateMachine(stores.get(id), simulation.random("snapshots"))) {
+            @Override
+            protected void beforeApply(List<LogEntry> commands) {
+                if (isSlow && id == full) {
+                    cluster.disk(id).keepBusy(Duration.ofMinutes(1));
+                }
+            }
+        };
     }
 
     private ReplicatedStore requestsAt(long id) {
