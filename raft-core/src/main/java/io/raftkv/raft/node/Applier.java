@@ -220,6 +220,7 @@ final class Applier<R> implements LoopBody {
         }
     }
 
+    /** {@link #appliesCommands} knows this method by its name. */
     private List<R> callStateMachine(List<LogEntry> commands, List<@Nullable CompletableFuture<R>> waiting) {
         try {
             long begin = environment.nanoTime();

@@ -60,7 +60,9 @@ final class LostEntries {
         boolean isDue = rejections >= REJECTIONS && now >= run.reportAt();
         runs.put(rejected.from(), new Run(run.term(), rejections, isDue ? now + REMINDER_NANOS : run.reportAt()));
         if (isDue) {
-            metrics.lostEntries(rejected.from(), matchIndex - rejected.hint().index());
+            // The hint may name an entry of an older term, so at least the rejected one is lost.
+            metrics.lostEntries(
+                    rejected.from(), Math.max(1, matchIndex - rejected.hint().index()));
             LOG.warn(
                     "a member has lost entries that it had acknowledged, because it runs with an older copy of its data or"
                             + " its disk ignores fsync; stop it, and replace it by a new member peer={} acknowledged={} has={}",
