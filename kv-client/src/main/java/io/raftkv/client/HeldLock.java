@@ -3,6 +3,7 @@ package io.raftkv.client;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
 
     private final KvClient client;
     private final LockQueue.Turn turn;
+
+    /** Since when the user may not read the key, in nanoseconds; null if it may. Only {@link #guard} uses it. */
+    private @Nullable Long deniedSince;
 
     HeldLock(KvClient client, LockQueue.Turn turn) {
         this.client = client;
@@ -54,7 +58,8 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
 
     /**
      * Completes when the lock was released or lost. A lock is lost if its key or its lease is deleted, or if the
-     * cluster cannot be reached for as long as the lease lasts.
+     * client is closed. It is also lost if, for as long as the lease lasts, the cluster cannot be reached or does not let the
+     * user read the key.
      */
     public final CompletableFuture<Void> lost() {
         return turn.lease().lost();
@@ -94,7 +99,7 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
 
     /**
      * Watches the key of the lock, and releases the lock if the key was deleted. Runs until the lock is released or
-     * lost.
+     * lost. It also reads the key now and then, because a watch needs 20 s to notice that its server hangs.
      */
     private void guard() {
         var read = turn.seen();
@@ -102,16 +107,27 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
             var deletion = Watch.of(turn.key()).only(WatchEvent.Type.DELETE);
             try (var watcher = client.watchAfter(read, deletion)) {
                 var next = watcher.nextAsync().<Object>handle((events, ended) -> ended == null ? events : ended);
-                var outcome = CompletableFuture.anyOf(next, lost()).join();
+                var ended = CompletableFuture.anyOf(next, lost());
+                while (!LockQueue.endsWithin(ended, turn.lease().renewalInterval())) {
+                    var reading = client.getAsync(Get.of(turn.key()));
+                    CompletableFuture.anyOf(ended, reading.exceptionally(failure -> null))
+                            .join();
+                    if (reading.isDone()) {
+                        read = look(() -> Blocking.join(reading), read);
+                    }
+                }
+                var outcome = ended.join();
                 if (outcome instanceof WatchEvents) {
                     keyDeleted();
                 } else if (outcome instanceof RequestRefusedException) {
                     pause(); // the server accepts no more watches
                 }
+            } catch (InterruptedException nobodyInterruptsThisThread) {
+                turn.lease().end("the thread that guards it was interrupted");
             } catch (KvException unreachableOrRestored) {
                 pause();
             }
-            read = look(read);
+            read = look(() -> client.get(Get.of(turn.key())), read);
         }
     }
 
@@ -119,19 +135,37 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
      * Reads the key of the lock, and releases the lock if the key was deleted. Returns the header of the read, or
      * {@code last} if no server could be reached.
      */
-    private Header look(Header last) {
+    private Header look(Supplier<GetResult> key, Header last) {
         if (isLost()) {
             return last;
         }
         try {
-            var result = client.get(Get.of(turn.key()));
+            var result = key.get();
+            deniedSince = null;
             var found = result.first();
             if (found == null || found.createRevision() != turn.created()) {
                 keyDeleted();
             }
             return result.header();
+        } catch (RequestRefusedException refused) {
+            endIfUnreadable(refused);
+            return last;
         } catch (KvException unreachable) {
             return last;
+        }
+    }
+
+    /** Renewals prove nothing then: they succeed without any permission once the key is deleted. */
+    private void endIfUnreadable(RequestRefusedException refused) {
+        if (refused.code().equals("PERMISSION_DENIED")) {
+            long now = System.nanoTime();
+            long since = deniedSince == null ? now : deniedSince;
+            deniedSince = since;
+            if (Duration.ofNanos(now - since).compareTo(turn.lease().ttl()) >= 0) {
+                turn.lease().end("its key could not be read (" + refused.getMessage() + ")");
+            }
+        } else if (refused.code().equals("NOT_FOUND")) {
+            turn.lease().end("its keyspace was removed");
         }
     }
 

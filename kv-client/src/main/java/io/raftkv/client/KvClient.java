@@ -499,7 +499,10 @@ public final class KvClient implements AutoCloseable {
         return new Backups(this, connections);
     }
 
-    /** Closes the connections. Open requests fail at once; the outcome of open writes is unknown. */
+    /**
+     * Closes the connections. Open requests fail at once; the outcome of open writes is unknown. Leases and locks count as lost,
+     * but their keys stay until they expire, so close those first.
+     */
     @Override
     public void close() {
         connections.close();

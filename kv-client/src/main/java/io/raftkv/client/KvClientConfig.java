@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,6 +39,9 @@ public record KvClientConfig(
             throw new IllegalArgumentException(
                     "timeouts must be positive: dialTimeout=" + dialTimeout + " requestTimeout=" + requestTimeout);
         }
+        var longest = Duration.ofDays(36_500); // means "never", and still fits into a long as nanoseconds
+        dialTimeout = Collections.min(List.of(dialTimeout, longest));
+        requestTimeout = Collections.min(List.of(requestTimeout, longest));
         if (!keyspace.matches("|[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
             throw new IllegalArgumentException(
                     "the name of a keyspace has 1 to 63 lower-case letters, digits and inner hyphens");

@@ -59,16 +59,18 @@ public final class Lease implements AutoCloseable {
         return ttl;
     }
 
-    /** Whether the lease was closed, or may have ended because it could not be renewed. */
+    /** Whether the lease or its client was closed, or it may have ended because it could not be renewed. */
     public boolean isLost() {
-        if (endNanos - now() <= 0) {
+        if (leases.isClosed()) {
+            lost.complete("the client was closed");
+        } else if (endNanos - now() <= 0) {
             var refused = refusal;
             lost.complete("its lease could not be renewed in time" + (refused == null ? "" : " (" + refused + ")"));
         }
         return lost.isDone();
     }
 
-    /** Completes when {@link #isLost()} becomes true. */
+    /** Completes when {@link #isLost()} becomes true; if the client was closed, at the latest when a renewal is due. */
     public CompletableFuture<Void> lost() {
         return lost.thenAccept(reason -> {});
     }
@@ -93,6 +95,10 @@ public final class Lease implements AutoCloseable {
         return isLost() ? Duration.ZERO : Duration.ofNanos(Math.max(0, endNanos - now()));
     }
 
+    Duration renewalInterval() {
+        return ttl.dividedBy(3);
+    }
+
     /** Like {@link #close}, with another {@link #lossReason}. */
     void end(String reason) {
         if (lost.complete(reason)) {
@@ -111,7 +117,7 @@ public final class Lease implements AutoCloseable {
 
     /** The TTL counts from the request, so a slow response must not delay the next renewal. */
     private Duration restOfInterval(long requestedNanos) {
-        return ttl.dividedBy(3).minusNanos(now() - requestedNanos);
+        return renewalInterval().minusNanos(now() - requestedNanos);
     }
 
     private void renewAfter(Duration delay) {

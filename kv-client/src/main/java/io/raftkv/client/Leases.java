@@ -22,6 +22,10 @@ public final class Leases {
         this.sender = sender;
     }
 
+    boolean isClosed() {
+        return sender.isClosed();
+    }
+
     ClientEnvironment environment() {
         return sender.environment();
     }

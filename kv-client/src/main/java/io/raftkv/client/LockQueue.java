@@ -8,7 +8,11 @@ import io.raftkv.client.proto.etcdserverpb.RangeRequest;
 import io.raftkv.client.proto.etcdserverpb.RequestOp;
 import io.raftkv.client.proto.etcdserverpb.TxnRequest;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +81,10 @@ final class LockQueue {
 
     /** Joins the queue and waits. If waiting ends without a turn, for whatever reason, this client leaves the queue. */
     private @Nullable Turn take(ByteString value, Duration ttl, Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        long deadline = System.nanoTime() + Math.clamp(TimeUnit.NANOSECONDS.convert(limit), 0, UNLIMITED.toNanos());
         var lease = client.lease(ttl);
         Turn turn = null;
         try {
@@ -119,7 +126,8 @@ final class LockQueue {
             var read = ResponseMessages.of(answer.getHeader());
             if (!answer.getSucceeded() || lease.isLost()) {
                 throw new UnavailableException(
-                        "the place in the line for " + name + " was lost, because its lease has ended",
+                        "the place in the line for " + name + " was lost, because "
+                                + Objects.requireNonNullElse(lease.lossReason(), "its key or its lease was deleted"),
                         "UNAVAILABLE",
                         null);
             }
@@ -156,19 +164,45 @@ final class LockQueue {
         }
         var deletion = Watch.of(key).only(WatchEvent.Type.DELETE);
         try (var watcher = client.watchAfter(read, deletion)) {
-            var refusal = watcher.nextAsync().handle((events, ended) -> ended);
-            var reason = CompletableFuture.anyOf(refusal, lease.lost())
-                    .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-            if (reason instanceof RequestRefusedException) { // the server accepts no more watches
+            var endOfWatch = watcher.nextAsync().handle((events, failure) -> failure);
+            var ended = CompletableFuture.anyOf(endOfWatch, lease.lost());
+            while (!endsWithin(ended, Collections.min(List.of(lease.renewalInterval(), timeUntil(deadline))))) {
+                if (!timeUntil(deadline).isPositive()) {
+                    return false;
+                }
+                if (isKnownToBeGone(key, ended, deadline)) {
+                    return true;
+                }
+            }
+            if (ended.join() instanceof RequestRefusedException) { // the server accepts no more watches
                 Thread.sleep(PAUSE_WITHOUT_WATCH);
             }
             return true;
         } catch (HistoryReplacedException restored) {
             return true; // the caller reads the queue again
+        }
+    }
+
+    /** A watch needs 20 s to notice that its server hangs, and the whole queue would wait meanwhile. */
+    private boolean isKnownToBeGone(ByteString key, CompletableFuture<?> ended, long deadline)
+            throws InterruptedException {
+        var isGone = client.getAsync(Get.of(key)).handle((read, unreachable) -> read != null && read.first() == null);
+        return endsWithin(CompletableFuture.anyOf(isGone, ended), timeUntil(deadline)) && isGone.getNow(false);
+    }
+
+    private static Duration timeUntil(long deadline) {
+        return Duration.ofNanos(deadline - System.nanoTime());
+    }
+
+    /** Waits for a future that cannot fail. */
+    static boolean endsWithin(CompletableFuture<?> future, Duration time) throws InterruptedException {
+        try {
+            future.get(TimeUnit.NANOSECONDS.convert(time), TimeUnit.NANOSECONDS);
+            return true;
         } catch (TimeoutException late) {
             return false;
-        } catch (java.util.concurrent.ExecutionException e) {
-            throw new IllegalStateException(e); // neither of the futures can fail
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
         }
     }
 

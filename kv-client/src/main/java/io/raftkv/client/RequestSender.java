@@ -23,6 +23,10 @@ final class RequestSender {
         return requestTimeout;
     }
 
+    boolean isClosed() {
+        return connections.isClosed();
+    }
+
     ClientEnvironment environment() {
         return connections.environment();
     }

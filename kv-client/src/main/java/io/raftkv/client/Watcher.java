@@ -87,7 +87,7 @@ public final class Watcher implements AutoCloseable {
     /**
      * Waits for the next changes.
      *
-     * @throws HistoryCompactedException if a compaction has discarded changes that were not delivered yet
+     * @throws HistoryCompactedException if a compaction has discarded revisions that the watch has not passed yet
      * @throws HistoryReplacedException if the cluster was restored from a backup, or the keyspace was replaced
      * @throws RequestRefusedException if the server ended the watch for another reason
      * @throws CancellationException if the watch was closed
@@ -113,7 +113,8 @@ public final class Watcher implements AutoCloseable {
 
     /**
      * Requests the progress of this watch. Completes with a revision. {@link #next} has returned all changes up to this
-     * revision as soon as it has returned those that have already arrived.
+     * revision as soon as it has returned those that have already arrived. As with etcd, the server answers only when the
+     * cluster has reached the watch's start revision. After {@link KvClient#watchAfter}, that is with the next write to any key.
      */
     public CompletableFuture<Long> progressAsync() {
         var answer = new CompletableFuture<Long>();
