@@ -39,6 +39,9 @@ final class CheckCommand extends Subcommand {
     private static final String RAFT_TRACE = "raft-trace";
     private static final List<String> OF_TRANSACTIONS = List.of("list-append", "rw-register");
 
+    /** Operations whose answers show nothing of the store. With the model mvcc, even a put answers with a revision. */
+    private static final List<String> BLIND_WRITES = List.of("write", "put", "append", "add", "remove", "enqueue");
+
     @Option(
             names = "--format",
             required = true,
@@ -75,9 +78,7 @@ final class CheckCommand extends Subcommand {
                     + " Default: half of the JVM's memory")
     private @Nullable Long maxMemory;
 
-    @Option(
-            names = "--explain",
-            description = "Explain on standard error why a history is not linearizable or unknown.")
+    @Option(names = "--explain", description = "Explain on standard error why a history is not linearizable.")
     private boolean explain;
 
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "Recorded histories, or the files of one recording.")
@@ -152,7 +153,7 @@ final class CheckCommand extends Subcommand {
             out().println(name + "\t" + verdict.conclusion() + "\t"
                     + file.history().operations().size() + "\t"
                     + Duration.ofNanos(System.nanoTime() - begun).toMillis());
-            if (explain && !(verdict instanceof Verdict.Valid)) {
+            if (verdict instanceof Verdict.Invalid ? explain : verdict instanceof Verdict.Unknown) {
                 err().println(name + ": " + verdict.explanation());
             }
             return JepsenLite.exitCode(verdict.conclusion());
@@ -207,11 +208,19 @@ final class CheckCommand extends Subcommand {
                     : judge(file, checker);
             long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
             out().println(name + "\t" + VerdictWords.verdict(verdict) + "\t" + operations.size() + "\t" + millis);
-            if (explain && !(verdict instanceof Linearizability.Linearizable)) {
+            if (verdict instanceof Linearizability.NotLinearizable
+                    ? explain
+                    : verdict instanceof Linearizability.Unknown) {
                 err().println(name + ": " + VerdictWords.explanation(verdict));
             }
             if (operations.stream().noneMatch(operation -> operation.outcome() == EventType.OK)) {
                 err().println(name + ": no operation in this history succeeded, so it proves nothing about the store");
+                return JepsenLite.UNKNOWN;
+            }
+            if (verdict instanceof Linearizability.Linearizable
+                    && !"mvcc".equals(model)
+                    && hasLostAllReads(operations)) {
+                err().println(name + ": no read in this history succeeded, so it proves nothing about the store");
                 return JepsenLite.UNKNOWN;
             }
             return VerdictWords.exitCode(verdict);
@@ -219,6 +228,15 @@ final class CheckCommand extends Subcommand {
             err().println("jepsen-lite check: " + SavedRuns.reason(name, e));
             return JepsenLite.UNKNOWN;
         }
+    }
+
+    /** Whether there are reads, and none has succeeded. */
+    private static boolean hasLostAllReads(List<Operation> operations) {
+        var reads = operations.stream()
+                .filter(operation ->
+                        !BLIND_WRITES.contains(operation.invocation().function()))
+                .toList();
+        return !reads.isEmpty() && reads.stream().noneMatch(read -> read.outcome() == EventType.OK);
     }
 
     private static HistoryFile read(String name, HistoryFormat format, LinearizabilityChecker checker)

@@ -5,9 +5,12 @@ import io.raftkv.client.ctl.Commit;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.report.ServeCommand;
+import io.raftkv.raft.storage.FileTrouble;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -90,6 +93,15 @@ public final class JepsenLite {
                 command.getErr().println(command.getCommandSpec().qualifiedName(" ") + ": " + missing.getMessage());
                 return UNKNOWN;
             }
+        }
+        if (e instanceof FileSystemException
+                || (e instanceof IOException && "No space left on device".equals(e.getMessage()))) {
+            String file = e instanceof FileSystemException named ? named.getFile() : "a file";
+            command.getErr()
+                    .println(command.getCommandSpec().qualifiedName(" ") + ": cannot use " + file + ": "
+                            + FileTrouble.reason(e)
+                            + "; check its directory, and the space on its disk");
+            return UNKNOWN;
         }
         command.getErr().println(command.getCommandSpec().qualifiedName(" ") + ": this is a bug:");
         e.printStackTrace(command.getErr());

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.command;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessTrial;
 import io.raftkv.jepsen.process.SystemWorld;
@@ -34,6 +35,7 @@ final class SystemSearch {
     private final RunReport report;
     private final CiReport ci;
     private final PrintWriter out;
+    private final TriedFaults faults = new TriedFaults();
     private @Nullable World last;
     private double lastSeconds;
 
@@ -98,13 +100,15 @@ final class SystemSearch {
                 return JepsenLite.VIOLATION;
             }
             report.write(requireNonNull(last), result);
-            out.printf(
-                    "%s: no violation in %.1f s; %d of %d runs were good%n",
-                    good > 0 ? "good" : "unknown", seconds, good, runs);
-            if (good == 0) {
-                ci.addError("no run had a verdict");
+            String useless = String.join(", ", faults.useless());
+            String lack = useless.isEmpty() ? "" : "; these faults never took effect: " + useless;
+            boolean isGood = good > 0 && !faults.wereOftenUseless();
+            String counts = good + " of " + runs + " runs were good" + lack;
+            out.printf("%s: no violation in %.1f s; %s%n", isGood ? "good" : "unknown", seconds, counts);
+            if (!isGood) {
+                ci.addError(good == 0 ? "no run had a verdict" : counts);
             }
-            return good > 0 ? JepsenLite.GOOD : JepsenLite.UNKNOWN;
+            return isGood ? JepsenLite.GOOD : JepsenLite.UNKNOWN;
         });
     }
 
@@ -120,13 +124,25 @@ final class SystemSearch {
         return result;
     }
 
-    private TestResult counted(TestResult result) {
+    private TestResult counted(TestResult result) throws IOException {
         new Outcome(result).printSummary(out, lastSeconds);
         result.findings().stream()
                 .filter(finding -> finding.check().equals(SystemWorld.FAULTS))
                 .forEach(finding -> out.println("  " + finding.verdict().explanation()));
         ci.add(result, lastSeconds, report.again(requireNonNull(last)));
+        save(ci.unfinished());
+        if (result.spec().nodes() > 1) { // a search draws partitions even for a single server
+            faults.addRun(
+                    result.schedule().steps().stream().map(Step::nemesis).toList(), requireNonNull(last)::hasStruck);
+        }
         return result;
+    }
+
+    private void save(CiReport state) throws IOException {
+        if (report.directory() != null) {
+            Files.writeString(report.directory().resolve("junit.xml"), state.junitXml());
+            Files.writeString(report.directory().resolve("summary.md"), state.summary());
+        }
     }
 
     private void shrink(TestResult failed, Duration within) throws IOException {
@@ -176,18 +192,16 @@ final class SystemSearch {
         int run() throws IOException;
     }
 
-    /** Also a test that cannot be carried out must show in CI, in place of the files of an earlier one. */
+    /** Also a test that cannot be carried out, or is killed, must show in CI, in place of the files of an earlier one. */
     private int reported(Course course) throws IOException {
         try {
+            save(ci.unfinished());
             return course.run();
-        } catch (RuntimeException | IOException failed) {
+        } catch (RuntimeException | IOException | Error failed) {
             ci.addError(String.valueOf(failed.getMessage()));
             throw failed;
         } finally {
-            if (report.directory() != null) {
-                Files.writeString(report.directory().resolve("junit.xml"), ci.junitXml());
-                Files.writeString(report.directory().resolve("summary.md"), ci.summary());
-            }
+            save(ci);
             String page = System.getenv().getOrDefault("GITHUB_STEP_SUMMARY", "");
             try {
                 if (!page.isEmpty()) {

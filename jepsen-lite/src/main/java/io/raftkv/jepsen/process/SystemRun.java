@@ -55,6 +55,7 @@ final class SystemRun implements World, Retelling {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(10);
     private static final int MOST_NAMED = 4;
+    private static final String NO_WRITE = "no server has accepted a write";
 
     private final SystemWorld world;
     private final Plan plan;
@@ -316,8 +317,7 @@ final class SystemRun implements World, Retelling {
                 "recovery",
                 objection.isEmpty()
                         ? new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded")
-                        : new Verdict.Invalid(ProcessRecovery.LIMIT.toSeconds() + " s after the last fault was healed, "
-                                + objection)));
+                        : notRecovered(objection)));
         var exits = servers.unexpectedExits();
         findings.add(new Finding(
                 "processes",
@@ -325,6 +325,17 @@ final class SystemRun implements World, Retelling {
                         ? new Verdict.Valid("no server ended by itself")
                         : new Verdict.Invalid(exits.getFirst())));
         findings.add(new Finding(SystemWorld.FAULTS, timer.verdict(faults.summary())));
+    }
+
+    /** If writes never worked, the client is the likely cause, and the faults are not. */
+    private Verdict notRecovered(String objection) {
+        boolean hasEverWritten = history().events().stream()
+                .anyMatch(event ->
+                        event.type() == EventType.OK && !event.isNemesis() && writes(event.function(), event.value()));
+        return !hasEverWritten && objection.startsWith(NO_WRITE)
+                ? new Verdict.Unknown("before and after the faults, " + objection + "; see logs/clients.log")
+                : new Verdict.Invalid(
+                        ProcessRecovery.LIMIT.toSeconds() + " s after the last fault was healed, " + objection);
     }
 
     /** Asks each server. One that answers everything is enough, because many systems serve only at their leader. */
@@ -337,7 +348,7 @@ final class SystemRun implements World, Retelling {
             hasWrittenAgain = perform(clients.get(i), readers.get(i), anyWrite());
         }
         if (!hasWrittenAgain) {
-            return "no server has accepted a write" + Examination.lastError(history());
+            return NO_WRITE + Examination.lastError(history());
         }
         var answered = new HashSet<String>();
         for (int i = 0; i < readers.size(); i++) {
@@ -359,12 +370,16 @@ final class SystemRun implements World, Retelling {
     private NodeRequest anyWrite() {
         var random = new SplittableRandom(plan.spec().seed() + turns.get());
         return Stream.generate(() -> next(0, random))
-                .filter(request -> !Set.of("read", "cas").contains(request.function()))
-                .filter(request -> !(request.value() instanceof List<?> steps)
-                        || steps.stream()
-                                .anyMatch(step -> step instanceof List<?> parts && !"r".equals(parts.getFirst())))
+                .filter(request -> !request.function().equals("cas") && writes(request.function(), request.value()))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    private static boolean writes(String function, @Nullable Object value) {
+        if (function.equals("txn") && value instanceof List<?> steps) {
+            return steps.stream().anyMatch(step -> step instanceof List<?> parts && !"r".equals(parts.getFirst()));
+        }
+        return !function.endsWith("read");
     }
 
     private Verdict check() {

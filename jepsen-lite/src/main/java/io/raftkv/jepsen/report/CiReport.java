@@ -53,6 +53,14 @@ public final class CiReport {
         rows.add(new Row("the test", Conclusion.UNKNOWN.toString(), "error", 0, reason));
     }
 
+    /** A copy for the time until the command ends. It is what CI finds if the command is killed. */
+    public CiReport unfinished() {
+        var copy = new CiReport(title);
+        copy.rows.addAll(rows);
+        copy.addError("the command has not finished; if it no longer runs, it was killed, perhaps by a time limit");
+        return copy;
+    }
+
     /** Adds a text to the summary. */
     public void addNote(String text) {
         notes.add(text);

@@ -247,6 +247,47 @@ class JepsenLiteTest {
     }
 
     @Test
+    void historyWithoutASuccessfulReadDoesNotPass() throws IOException {
+        Path file = file("writes.jsonl", """
+                {"process":0,"type":"invoke","f":"write","value":1}
+                {"process":0,"type":"ok","f":"write","value":1}
+                {"process":1,"type":"invoke","f":"read"}
+                {"process":1,"type":"fail","f":"read"}
+                """);
+
+        assertThat(run("check", "--format=jsonl", "--model=register", file.toString()))
+                .isEqualTo(2);
+        assertThat(text(err)).contains("no read in this history succeeded");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "key":"b","time":40   | the key a of its invocation
+            "time":5              | in the order of their times
+            "time":40,"result":1  | the answer in the field value
+            """)
+    void readThatWouldBeMisunderstoodIsRefused(String fields, String message) throws IOException {
+        Path file = file("misread.jsonl", """
+                {"process":0,"type":"invoke","f":"write","key":"a","value":1,"time":10}
+                {"process":0,"type":"ok","f":"write","key":"a","value":1,"time":20}
+                {"process":1,"type":"invoke","f":"read","key":"a","time":1}
+                """ + "{\"process\":1,\"type\":\"ok\",\"f\":\"read\"," + fields + "}");
+
+        assertThat(run("check", "--format=jsonl", "--model=register", file.toString()))
+                .isEqualTo(2);
+        assertThat(text(err)).contains(message);
+    }
+
+    @Test
+    void reportThatCannotBeWrittenIsNoBugOfTheTester() throws IOException {
+        Path page = Files.createDirectories(directory.resolve("report/history.jsonl"));
+
+        assertThat(run("run", "--time=2s", "--nemesis=none", "--report=" + page.getParent()))
+                .isEqualTo(2);
+        assertThat(text(err)).contains("cannot use " + page).doesNotContain("this is a bug");
+    }
+
+    @Test
     void failureUnderAScheduleIsRepeatedWithTheSchedule() throws IOException {
         Path file = file(
                 "faults.txt",

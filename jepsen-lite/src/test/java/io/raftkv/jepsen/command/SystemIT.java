@@ -224,6 +224,8 @@ class SystemIT {
                         "none",
                         "--time",
                         "10m",
+                        "--report",
+                        directory.resolve("report").toString(),
                         "--network",
                         usesProxies ? "proxy" : "namespaces")
                 .redirectErrorStream(true)
@@ -237,6 +239,7 @@ class SystemIT {
             tester.destroyForcibly();
         }
 
+        assertThat(report("junit.xml")).contains("errors=\"1\"", "has not finished");
         assertThat(started).hasSizeGreaterThan(3);
         long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         // A zombie has no command any more.

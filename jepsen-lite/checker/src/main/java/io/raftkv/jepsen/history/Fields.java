@@ -22,11 +22,18 @@ final class Fields {
 
     private static final Set<String> NAMES = Set.of(TIME, PROCESS, TYPE, FUNCTION, KEY, VALUE, ERROR);
 
+    private static final Set<String> READS = Set.of("read", "get", "dequeue");
+    private static final List<String> ANSWERS = List.of("result", "output", "return", "response", "val", "values");
+
     private Fields() {}
 
     static Event event(Map<?, ?> fields) throws MalformedEventException {
         requireExactNames(fields);
         EventType type = type(fields.get(TYPE));
+        String function = name("the function :f", fields.get(FUNCTION));
+        if (type == EventType.OK && READS.contains(function) && !fields.containsKey(VALUE)) {
+            requireNoOtherAnswer(fields);
+        }
         Object value = fields.get(VALUE);
         Object error = fields.get(ERROR);
         // Instead of the value, Jepsen can write a keyword that says why there is none.
@@ -38,7 +45,7 @@ final class Fields {
                 time(fields.get(TIME)),
                 process(fields.get(PROCESS)),
                 type,
-                name("the function :f", fields.get(FUNCTION)),
+                function,
                 key(fields.get(KEY)),
                 plain(value),
                 text(error));
@@ -56,6 +63,15 @@ final class Fields {
                 if (NAMES.contains(meant)) {
                     throw MalformedEventException.expected("the field " + meant, '"' + name + '"');
                 }
+            }
+        }
+    }
+
+    /** A read without a value has read nothing, but not if its answer only has another name. */
+    private static void requireNoOtherAnswer(Map<?, ?> fields) throws MalformedEventException {
+        for (String name : ANSWERS) {
+            if (fields.containsKey(name)) {
+                throw MalformedEventException.expected("the answer in the field " + VALUE, '"' + name + '"');
             }
         }
     }
