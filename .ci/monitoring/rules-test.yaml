@@ -158,6 +158,24 @@ tests:
           - { labels: '{alertname="RaftKvSlowDisk"}', value: 1 }
           - { labels: '{alertname="RaftKvMemberLags"}', value: 1 }
 
+  - name: lost entries are reported even after an election has hidden them
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x90 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x90 }
+      - { series: 'raft_peer_lost_entries{job="raft-kv", instance="a", peer="b"}', values: 0x10 5 0x78 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="RaftKvMemberLostEntries"}', value: 1 }
+      - expr: *firing
+        eval_time: 80m
+        exp_samples: []
+
   - name: a member that waits for a snapshot lags, however few entries it lacks
     interval: 1m
     input_series:

@@ -103,6 +103,11 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations: { summary: "Member {{ $labels.peer }} (see kvctl member list) does not catch up." }
+      # It lasts for an hour, because the next election hides the problem without solving it.
+      - alert: RaftKvMemberLostEntries
+        expr: max by (namespace, job, peer) (max_over_time(raft_peer_lost_entries{job=~".*raft-kv.*"}[1h])) > 0
+        labels: { severity: critical }
+        annotations: { summary: "Member {{ $labels.peer }} (see kvctl member list) has lost acknowledged entries. Rebuild it." }
       - alert: RaftKvUnstable
         expr: max by (namespace, job) (increase(raft_leaders_seen_total{job=~".*raft-kv.*"}[15m])) > 4.5
         labels: { severity: warning }

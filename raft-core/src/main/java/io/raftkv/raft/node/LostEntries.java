@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a leader report a follower that lacks entries which it has acknowledged: it was started from an older copy of its data,
  * or its disk ignores fsync. Raft assumes that this cannot happen, so {@code matchIndex} never falls (P Figure 2). The core
- * takes such a follower's rejections for late ones, and the follower gets no further until the next term.
+ * takes such a follower's rejections for late ones, and the follower gets no further until the next term, or until it
+ * needs a snapshot.
  *
  * <p>A late rejection is soon followed by an acceptance. So only a long run of them counts. Used only by the consensus loop.
  */
