@@ -304,6 +304,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftKvCertificateExpires"}', value: 2 }
 
+  - name: TLS files may be unusable during a renewal, but not for long
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raftkv_tls_files_usable{job="raft-kv", instance="a", port="peer"}', values: 1x3 0 1x5 0x15 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="RaftKvTlsFilesUnusable"}', value: 1 }
+
   - name: backups fail and then stay away
     interval: 1m
     input_series:

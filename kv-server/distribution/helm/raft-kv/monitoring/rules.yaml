@@ -200,6 +200,11 @@ groups:
         expr: raftkv_certificate_expiry_timestamp_seconds{job=~".*raft-kv.*"} - time() < 2 * 86400
         labels: { severity: critical }
         annotations: { summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} expires within two days." }
+      - alert: RaftKvTlsFilesUnusable
+        expr: raftkv_tls_files_usable{job=~".*raft-kv.*"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "The {{ $labels.port }} TLS files of {{ $labels.instance }} would fail at a restart. Its log says why." }
       - alert: RaftKvBackupFailed
         expr: increase(raftkv_backups_failed_total{job=~".*raft-kv.*"}[1h]) > 0
         labels: { severity: warning }

@@ -112,6 +112,7 @@ public final class KvServer implements AutoCloseable {
     private static KvServer open(ServerConfig config, LongSupplier clock, Lifecycle parts) {
         var certificateExpiry = new CertificateExpiry(config);
         parts.repeatBlocking("certificate-expiry", Duration.ZERO, Duration.ofDays(1), certificateExpiry::look);
+        parts.repeatBlocking("tls-files", Duration.ofMinutes(1), Duration.ofMinutes(1), certificateExpiry::checkFiles);
         parts.repeatBlocking(
                 "heap-return", HeapReturn.BETWEEN_LOOKS, HeapReturn.BETWEEN_LOOKS, HeapReturn.ofThisProcess()::look);
         var tokens = Tokens.of(config.auth().tokens());

@@ -2,27 +2,22 @@ package io.raftkv.server.upkeep;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.raft.tls.Identity;
-import io.raftkv.raft.tls.PemFile;
-import io.raftkv.raft.transport.PeerSecurity;
-import io.raftkv.server.config.ClientSecurity;
-import io.raftkv.server.config.Flag;
 import io.raftkv.server.config.ServerConfig;
-import io.raftkv.server.config.TlsFlags;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Warns once a day if a certificate of this server expires soon, has expired or is not valid yet, and provides metrics
- * of when they are valid. The files are read each time, because they may have been renewed.
+ * of when they are valid. Also reports renewed files that cannot be used: connections between members last so long that
+ * nothing else would read these before the next start. The files are read each time, because they may have been renewed.
  */
 public final class CertificateExpiry {
 
@@ -36,49 +31,19 @@ public final class CertificateExpiry {
      */
     private static final int SHARE = 4;
 
-    /** The files with the certificate of a port and its key. */
-    private record Own(String port, PemFile file, PemFile privateKey) {
+    private final List<TlsFiles> certificates;
 
-        /** Reads it, and throws {@link IllegalArgumentException} if the files cannot be used. */
-        X509Certificate certificate() {
-            return Identity.read(file, privateKey).certificate();
-        }
-
-        boolean isGenerated() {
-            return file.setting().equals(TlsFlags.AUTO_TLS.name());
-        }
-    }
-
-    private final List<Own> certificates = new ArrayList<>();
+    /** By port, what {@link #checkFiles} has found the last time. */
+    private final Map<String, String> problems = new HashMap<>();
 
     private boolean isStarting = true;
 
     /** Finds the certificates of this configuration. */
     public CertificateExpiry(ServerConfig config) {
-        switch (config.clientSecurity()) {
-            case ClientSecurity.Tls tls ->
-                certificates.add(
-                        own("client", TlsFlags.CERT_FILE, tls.certificate(), TlsFlags.KEY_FILE, tls.privateKey()));
-            case ClientSecurity.Generated ignored -> {
-                var certificate = ClientSecurity.Generated.certificate(config.dataDir());
-                var privateKey = ClientSecurity.Generated.privateKey(config.dataDir());
-                certificates.add(own("client", TlsFlags.AUTO_TLS, certificate, TlsFlags.AUTO_TLS, privateKey));
-            }
-            case ClientSecurity.Plaintext ignored -> {
-                // There is no certificate.
-            }
-        }
-        if (config.peerSecurity() instanceof PeerSecurity.Tls tls) {
-            certificates.add(
-                    own("peer", TlsFlags.PEER_CERT_FILE, tls.certificate(), TlsFlags.PEER_KEY_FILE, tls.privateKey()));
-        }
+        certificates = TlsFiles.of(config);
     }
 
-    private static Own own(String port, Flag certificateFlag, Path certificate, Flag keyFlag, Path privateKey) {
-        return new Own(port, new PemFile(certificateFlag.name(), certificate), new PemFile(keyFlag.name(), privateKey));
-    }
-
-    /** Registers two gauges for each certificate. */
+    /** Registers three gauges for each certificate. */
     public void register(MeterRegistry registry) {
         for (var own : certificates) {
             Gauge.builder("raftkv.certificate.start.timestamp", () -> seconds(own, X509Certificate::getNotBefore))
@@ -91,10 +56,14 @@ public final class CertificateExpiry {
                     .baseUnit("seconds")
                     .tag("port", own.port())
                     .register(registry);
+            Gauge.builder("raftkv.tls.files.usable", () -> own.problem().isEmpty() ? 1 : 0)
+                    .description("0 if the port's TLS files, as they are now, would fail at the next start")
+                    .tag("port", own.port())
+                    .register(registry);
         }
     }
 
-    private static double seconds(Own own, Function<X509Certificate, Date> time) {
+    private static double seconds(TlsFiles own, Function<X509Certificate, Date> time) {
         try {
             return time.apply(own.certificate()).toInstant().getEpochSecond();
         } catch (IllegalArgumentException unusable) {
@@ -115,7 +84,18 @@ public final class CertificateExpiry {
         return !certificates.isEmpty();
     }
 
-    private static void look(Own own) {
+    /** Warns once of each problem of the files, and returns whether to check again. One thread must call this regularly. */
+    public boolean checkFiles() {
+        for (var own : certificates) {
+            var problem = own.problem();
+            if (!problem.equals(problems.put(own.port(), problem)) && !problem.isEmpty()) {
+                LOG.warn("mend the TLS files before this server or a peer restarts reason=\"{}\"", problem);
+            }
+        }
+        return !certificates.isEmpty();
+    }
+
+    private static void look(TlsFiles own) {
         try {
             var warning = warning(own.certificate(), Instant.now());
             if (!warning.isEmpty()) {

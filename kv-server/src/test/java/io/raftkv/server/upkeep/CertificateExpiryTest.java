@@ -39,10 +39,55 @@ class CertificateExpiryTest {
                 .isLessThanOrEqualTo(Instant.now().getEpochSecond());
 
         certificate(Duration.ofDays(30)).write(file, key);
+        assertThat(registry.get("raftkv.tls.files.usable").gauge().value()).isOne();
         assertThat(gauge.value()).isGreaterThan(tomorrow + Duration.ofDays(28).toSeconds());
 
         Files.delete(file);
         assertThat(gauge.value()).isNaN();
+    }
+
+    @Test
+    void peerFilesAreUsableOnlyWithTheirKeyAndAnAuthorityThatTrustsThem() throws Exception {
+        var file = directory.resolve("peer.crt");
+        var key = directory.resolve("peer.key");
+        var authority = directory.resolve("ca.crt");
+        certificate(Duration.ofDays(1)).write(file, key);
+        Files.copy(file, authority);
+        var files = TlsFiles.of(config(
+                        "--listen-peer-urls=https://localhost:2380",
+                        "--peer-cert-file=" + file,
+                        "--peer-key-file=" + key,
+                        "--peer-trusted-ca-file=" + authority))
+                .getFirst();
+        assertThat(files.problem()).isEmpty();
+
+        var renewed = certificate(Duration.ofDays(2));
+        renewed.write(directory.resolve("not-yet-copied.crt"), key);
+        assertThat(files.problem()).contains("--peer-key-file", "does not belong");
+
+        renewed.write(file, key);
+        assertThat(files.problem()).contains("not signed by an authority of --peer-trusted-ca-file");
+
+        Files.writeString(authority, Files.readString(authority) + Files.readString(file));
+        assertThat(files.problem()).isEmpty();
+    }
+
+    @Test
+    void aDamagedRevocationListMakesTheFilesUnusable() throws Exception {
+        var file = directory.resolve("server.crt");
+        var key = directory.resolve("server.key");
+        certificate(Duration.ofDays(1)).write(file, key);
+        var registry = new SimpleMeterRegistry();
+
+        new CertificateExpiry(config(
+                        "--listen-client-urls=https://localhost:2379",
+                        "--cert-file=" + file,
+                        "--key-file=" + key,
+                        "--trusted-ca-file=" + file,
+                        "--client-crl-file=" + Files.writeString(directory.resolve("crl"), "junk")))
+                .register(registry);
+
+        assertThat(registry.get("raftkv.tls.files.usable").gauge().value()).isZero();
     }
 
     @Test
@@ -78,9 +123,11 @@ class CertificateExpiryTest {
     }
 
     private static ServerConfig config(Path certificate, Path key) {
-        var flags = List.of(
-                "--listen-client-urls=https://localhost:2379", "--cert-file=" + certificate, "--key-file=" + key);
-        return ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
+        return config("--listen-client-urls=https://localhost:2379", "--cert-file=" + certificate, "--key-file=" + key);
+    }
+
+    private static ServerConfig config(String... flags) {
+        return ServerCommand.parse(List.of(flags), Map.of(), new PrintWriter(Writer.nullWriter()))
                 .orElseThrow();
     }
 }

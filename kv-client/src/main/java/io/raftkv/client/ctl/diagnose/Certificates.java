@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Finds certificates of servers that are not valid, or expire soon. */
+/** Finds certificates of servers that are not valid, expire soon, or were renewed badly. */
 record Certificates(ClusterFacts facts, Consumer<Finding> findings) {
     private static final Duration SOON = Duration.ofDays(14);
 
@@ -22,6 +22,7 @@ record Certificates(ClusterFacts facts, Consumer<Finding> findings) {
             checkExpiry(owner, "client", validity.until(), soon(validity));
         });
         for (var server : facts.servers()) {
+            checkFiles(server);
             var shown = facts.certificates().get(server.endpoint());
             for (var file : server.metrics().all("raftkv_certificate_expiry_timestamp_seconds")) {
                 var port = file.label("port");
@@ -30,6 +31,18 @@ record Certificates(ClusterFacts facts, Consumer<Finding> findings) {
                 // Older servers do not tell the start. Their certificate for clients is the best guess at the lifetime.
                 var validity = Double.isNaN(from) ? shown : new ClusterFacts.Validity(time(from), until);
                 checkExpiry(facts.name(server), port, until, validity == null ? SOON : soon(validity));
+            }
+        }
+    }
+
+    private void checkFiles(ServerFacts server) {
+        for (var files : server.metrics().all("raftkv_tls_files_usable")) {
+            if (files.value() == 0) {
+                findings.accept(new Finding(
+                        Problem.TLS_FILES_UNUSABLE,
+                        facts.name(server) + " has TLS files for its " + files.label("port")
+                                + " port that would fail at a restart",
+                        "within a minute, its log says which file and why; restart no member until that is mended"));
             }
         }
     }

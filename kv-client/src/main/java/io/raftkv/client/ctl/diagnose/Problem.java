@@ -52,6 +52,7 @@ public enum Problem {
     LITTLE_SPACE(Severity.WARNING),
     /** A certificate expires soon. */
     CERTIFICATE_EXPIRES(Severity.WARNING),
+    TLS_FILES_UNUSABLE(Severity.WARNING),
     /** The members run different versions. */
     VERSIONS_DIFFER(Severity.WARNING),
     /** A flag that should be equal on all members is not. */

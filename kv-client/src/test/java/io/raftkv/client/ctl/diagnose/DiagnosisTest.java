@@ -265,6 +265,15 @@ class DiagnosisTest {
     }
 
     @Test
+    void renewedFilesThatCannotBeUsedAreNamedBeforeARestart() {
+        c.metrics = "raftkv_tls_files_usable{port=\"peer\"} 1";
+        assertThat(findings()).isEmpty();
+
+        c.metrics = "raftkv_tls_files_usable{port=\"peer\"} 0";
+        assertOnly(Problem.TLS_FILES_UNUSABLE, "for its peer port");
+    }
+
+    @Test
     void aPeerCertificateIsJudgedByItsOwnLifetime() {
         var peer = "raftkv_certificate_expiry_timestamp_seconds{port=\"peer\"} "
                 + NOW.plus(Duration.ofDays(1)).getEpochSecond()

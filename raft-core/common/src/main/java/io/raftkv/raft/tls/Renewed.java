@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Certificate reloading: a value that is built from TLS files, and rebuilt when they change. If the new files cannot be
  * used, this is logged, and the old value stays in use. A valid certificate also stays in use if the new one has
- * expired or is not valid yet. Checks the files before each use; compared with a TLS handshake, this is cheap.
+ * expired or is not valid yet. The other files take effect whatever is wrong with the certificate. Checks the files before each use; compared with a TLS handshake, this is cheap.
  * Thread-safe.
  *
  * @param <T> the type of the value, which must be immutable
@@ -126,7 +126,14 @@ public final class Renewed<T> implements Supplier<T> {
     }
 
     private void renew(Instant now) {
-        var renewed = identities.get();
+        Identity renewed;
+        try {
+            renewed = identities.get();
+        } catch (IllegalArgumentException unusable) {
+            // A revocation must not wait for the second half of a renewal.
+            current = maker.apply(identity);
+            throw unusable;
+        }
         if (renewed != null && !renewed.isValidAt(now) && identity != null && identity.isValidAt(now)) {
             // The other files may have changed as well, for example because a client's certificate was revoked.
             current = maker.apply(identity);

@@ -60,6 +60,19 @@ class RenewedTest {
     }
 
     @Test
+    void theOtherFilesAreRenewedWhileTheKeyDoesNotFitTheCertificate() throws IOException {
+        var first = write(START, Duration.ofDays(365));
+        var renewed = renewed();
+
+        SelfSigned.create("CN=server", List.of("localhost"), START, Duration.ofDays(365))
+                .write(directory.resolve("not-yet-copied.crt"), key.path());
+        Files.writeString(authorities, "two");
+        changed(authorities);
+
+        assertThat(renewed.get()).isEqualTo(first + " for two");
+    }
+
+    @Test
     void aCertificateThatIsNotValidYetIsUsedAsSoonAsItIs() throws IOException {
         var first = write(START, Duration.ofDays(365));
         var renewed = renewed();

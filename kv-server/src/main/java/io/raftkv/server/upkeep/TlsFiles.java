@@ -1,0 +1,97 @@
+package io.raftkv.server.upkeep;
+
+import io.raftkv.raft.tls.Identity;
+import io.raftkv.raft.tls.PemFile;
+import io.raftkv.raft.transport.PeerSecurity;
+import io.raftkv.server.config.ClientSecurity;
+import io.raftkv.server.config.Flag;
+import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.config.TlsFlags;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The files that secure one port of this server. Each method reads them again, because they may have been renewed.
+ *
+ * @param port {@code client} or {@code peer}
+ */
+record TlsFiles(
+        String port, PemFile file, PemFile privateKey, Optional<PemFile> authorities, Optional<PemFile> revoked) {
+
+    private static final String CLIENT = "client";
+    private static final String PEER = "peer";
+
+    /** Those of the ports that have files. */
+    static List<TlsFiles> of(ServerConfig config) {
+        var all = new ArrayList<TlsFiles>();
+        switch (config.clientSecurity()) {
+            case ClientSecurity.Tls tls ->
+                all.add(new TlsFiles(
+                        CLIENT,
+                        pem(TlsFlags.CERT_FILE, tls.certificate()),
+                        pem(TlsFlags.KEY_FILE, tls.privateKey()),
+                        tls.clients().map(clients -> new PemFile("--trusted-ca-file", clients.trustedCa())),
+                        tls.clients()
+                                .flatMap(ClientSecurity.AcceptedClients::revoked)
+                                .map(list -> new PemFile("--client-crl-file", list))));
+            case ClientSecurity.Generated ignored ->
+                all.add(new TlsFiles(
+                        CLIENT,
+                        pem(TlsFlags.AUTO_TLS, ClientSecurity.Generated.certificate(config.dataDir())),
+                        pem(TlsFlags.AUTO_TLS, ClientSecurity.Generated.privateKey(config.dataDir())),
+                        Optional.empty(),
+                        Optional.empty()));
+            case ClientSecurity.Plaintext ignored -> {
+                // There is no certificate.
+            }
+        }
+        if (config.peerSecurity() instanceof PeerSecurity.Tls tls) {
+            all.add(new TlsFiles(
+                    PEER,
+                    pem(TlsFlags.PEER_CERT_FILE, tls.certificate()),
+                    pem(TlsFlags.PEER_KEY_FILE, tls.privateKey()),
+                    Optional.of(new PemFile("--peer-trusted-ca-file", tls.trustedCa())),
+                    Optional.empty()));
+        }
+        return all;
+    }
+
+    private static PemFile pem(Flag flag, Path path) {
+        return new PemFile(flag.name(), path);
+    }
+
+    /** @throws IllegalArgumentException if the certificate or its key cannot be used */
+    X509Certificate certificate() {
+        return Identity.read(file, privateKey).certificate();
+    }
+
+    /** Whether the server itself has created the certificate. */
+    boolean isGenerated() {
+        return file.setting().equals(TlsFlags.AUTO_TLS.name());
+    }
+
+    /** Why the server could not start with these files, or its peers would refuse it; empty if nothing is wrong. */
+    String problem() {
+        try {
+            var identity = Identity.read(file, privateKey);
+            var trusted = authorities.map(PemFile::certificates).orElse(List.of());
+            revoked.ifPresent(PemFile::revocationLists);
+            // Clients may have another authority than the server, but members usually share theirs.
+            return port.equals(PEER) && !isSignedByOneOf(trusted, identity)
+                    ? file.path() + " (" + file.setting() + ") is not signed by an authority of --peer-trusted-ca-file"
+                    : "";
+        } catch (IllegalArgumentException unusable) {
+            return String.valueOf(unusable.getMessage());
+        }
+    }
+
+    private static boolean isSignedByOneOf(List<X509Certificate> trusted, Identity identity) {
+        var known = Stream.concat(trusted.stream(), identity.chain().stream()).toList();
+        return !Collections.disjoint(Identity.chainOf(identity.certificate(), known), trusted);
+    }
+}
