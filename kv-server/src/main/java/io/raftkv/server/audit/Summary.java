@@ -146,6 +146,9 @@ final class Summary {
     }
 
     private void copyRequest(Message fields, JsonObject target) {
+        if (fields instanceof Permission permission) { // READ is the default, which counts as absent below
+            target.addProperty("permType", permission.getPermType().name());
+        }
         var key = ByteString.EMPTY;
         var rangeEnd = ByteString.EMPTY;
         for (var field : fields.getAllFields().entrySet()) {

@@ -43,6 +43,9 @@ record JsonMessages(MethodDescriptor<?, ?> method) {
         try {
             var texts = new JsonStreamParser(new StringReader(body));
             while (texts.hasNext()) {
+                if (!requests.isEmpty() && method.getType().clientSendsOneMessage()) {
+                    throw new JsonParseException("there is more text after the first object");
+                }
                 var request = emptyRequest().newBuilderForType();
                 PARSER.merge(texts.next().toString(), request);
                 requests.add(request.build());

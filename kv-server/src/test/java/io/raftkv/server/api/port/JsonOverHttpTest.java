@@ -81,6 +81,7 @@ class JsonOverHttpTest {
         assertFailure(post("/v3/kv/txn", "{}"), 501, 12, "raft-kv does not serve etcdserverpb.KV/Txn yet");
         assertThat(post("/v3/kv/put", "{\"key\":").statusCode()).isEqualTo(400);
         assertThat(post("/v3/kv/put", "{\"key\":{}}").statusCode()).isEqualTo(400);
+        assertThat(post("/v3/kv/put", "{\"key\":\"Zm9v\"}{}").body()).contains("more text after the first object");
     }
 
     /** Clients for etcd 3.3 use it. */
