@@ -131,6 +131,28 @@ class ApplyTest {
     }
 
     @Test
+    void roleThatExistsNowhereIsRefusedBeforeAnyChange() {
+        client.auth().addUserWithoutPassword("web");
+
+        assertThat(apply("users: [{name: web2, roles: [typo]}]")).isEqualTo(1);
+
+        assertThat(lines).singleElement().asString().contains("the role 'typo' does not exist");
+        assertThat(client.auth().users().names()).containsExactly("web");
+    }
+
+    @Test
+    void newPasswordOfRootWithoutTheOldOneIsNamedAsTheCause() throws IOException {
+        String file = "{auth: true, users: [{name: root, password-file: secret}]}";
+        Files.writeString(directory.resolve("secret"), "old");
+        assertThat(apply(file)).isZero();
+        Files.writeString(directory.resolve("secret"), "new");
+
+        assertThat(apply(file)).isEqualTo(1);
+
+        assertThat(lines.getLast()).contains("give the old one with --user");
+    }
+
+    @Test
     void rootWhoHadNoPasswordCanLogInAfterAuthenticationIsEnabled() throws IOException {
         client.auth().addUserWithoutPassword("root");
         Files.writeString(directory.resolve("secret"), "s3cret");

@@ -115,7 +115,8 @@ class HistoryAndUndoTest {
 
         assertThat(deletion.out()).containsExactly("1100");
         assertThat(deletion.err())
-                .endsWith("kvctl undo --revision=" + good + " --until=" + (good + 1) + " --prefix='many/'\n");
+                .endsWith("kvctl --endpoints=" + place.endpoint() + " undo --revision=" + good + " --until="
+                        + (good + 1) + " --prefix='many/'\n");
         assertThat(undo(good, "many/", "--until=" + (good + 1)).out()).startsWith("changed_later many/0");
         assertThat(contents("many/")).hasSize(1_100).startsWith("many/0=later").containsAll(before.subList(1, 1_100));
         assertThat(kvctl("del", "many/0").err()).isEmpty();

@@ -97,14 +97,8 @@ class LostLockTest {
     @Test
     void programIsStillSupervisedAfterASignalToKvctl() throws Exception {
         var errors = pids.resolveSibling("errors");
-        var kvctl = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.raftkv.client.ctl.Kvctl",
+        var kvctl = KvctlRun.process(
                         "--endpoints=" + place.endpoint(),
-                        "--command-timeout=5m",
                         "lock",
                         LONG_TTL,
                         "job",

@@ -12,11 +12,11 @@ import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.Op;
 import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
+import io.raftkv.client.ctl.KvctlRun;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -82,24 +82,47 @@ class MakeMirrorTest {
         }
     }
 
-    private static Process kvctl(TestServers.Place place, String... flags) throws IOException {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.raftkv.client.ctl.Kvctl",
+    @Test
+    void aMirrorThatIsStoppedSaysWhereToResumeSoThatNoDeletionIsMissed() throws IOException, InterruptedException {
+        var place = TestServers.place("n1");
+        try (var servers = new TestServers(directory);
+                var client = TestServers.client(List.of(place))) {
+            servers.form(List.of(place));
+            client.put("from/1", "one");
+            var first = kvctl(place, "--prefix=from/", "--dest-prefix=to/");
+            try {
+                await().until(() -> output().contains("now following"));
+                client.put("from/2", "two");
+                await().until(() -> contents(client, "to/").size() == 2);
+            } finally {
+                first.destroy();
+                first.waitFor();
+            }
+            client.delete("from/1");
+
+            var resume = output().lines().toList().getLast().replace("kvctl make-mirror: to resume, add ", "");
+            var second = kvctl(place, "--prefix=from/", "--dest-prefix=to/", resume);
+            try {
+                await().until(() -> contents(client, "to/").equals(List.of("2=two")));
+            } finally {
+                second.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    private Process kvctl(TestServers.Place place, String... flags) throws IOException {
+        var kvctl = KvctlRun.process(
                 "--endpoints=" + place.endpoint(),
-                "--command-timeout=5m",
                 "make-mirror",
-                place.endpoint().toString()));
-        command.addAll(List.of(flags));
-        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        Thread.ofPlatform()
-                .daemon()
-                .start(() -> process.inputReader(StandardCharsets.UTF_8).lines().forEach(System.out::println));
-        return process;
+                place.endpoint().toString());
+        kvctl.command().addAll(List.of(flags));
+        return kvctl.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(directory.resolve("output").toFile())
+                .start();
+    }
+
+    private String output() throws IOException {
+        return Files.readString(directory.resolve("output"));
     }
 
     private static List<String> contents(KvClient client, String prefix) {

@@ -1,6 +1,8 @@
 package io.raftkv.client.ctl;
 
 import io.raftkv.client.Endpoint;
+import io.raftkv.client.KvException;
+import io.raftkv.client.Member;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -9,14 +11,44 @@ final class ClusterEndpoints {
     @Option(names = "--cluster", description = "Address all members of the cluster, not only --endpoints.")
     private boolean cluster;
 
+    /** @throws LostException if a replica of a keyspace cannot be addressed, because leaving it out would pass for success */
     List<Endpoint> of(Kvctl kvctl) {
         try (var client = kvctl.connect()) {
-            return cluster
-                    ? client.memberList().members().stream()
-                            .filter(member -> !member.clientUrls().isEmpty())
-                            .map(member -> Endpoint.parse(member.clientUrls().getFirst()))
-                            .toList()
-                    : client.endpoints();
+            if (!cluster) {
+                return client.endpoints();
+            }
+            var members = client.memberList().members();
+            boolean lacksUrls = !kvctl.keyspace().isEmpty()
+                    && !kvctl.keyspace().equals("default")
+                    && members.stream().anyMatch(member -> member.endpoint().isEmpty());
+            return lacksUrls
+                    ? ofMachines(members, kvctl)
+                    : members.stream()
+                            .flatMap(member -> member.endpoint().stream())
+                            .toList();
         }
+    }
+
+    /** A replica without ports of its own serves the calls that name its keyspace at the client URL of its machine. */
+    private static List<Endpoint> ofMachines(List<Member> replicas, Kvctl kvctl) {
+        List<Member> machines;
+        try (var first = kvctl.connectToFirstKeyspace()) {
+            machines = first.memberList().members();
+        } catch (KvException refused) {
+            throw unreachable("the machines cannot be listed (" + refused.getMessage() + ")");
+        }
+        return replicas.stream()
+                .map(replica -> machines.stream()
+                        .filter(machine -> machine.peerUrls().equals(replica.peerUrls()))
+                        .flatMap(machine -> machine.endpoint().stream())
+                        .findFirst()
+                        .orElseThrow(() -> unreachable(
+                                "the machine of replica " + Long.toHexString(replica.id()) + " is unknown")))
+                .toList();
+    }
+
+    private static LostException unreachable(String reason) {
+        return new LostException("--cluster: this keyspace has no client URLs of its own, and " + reason
+                + "; name its machines in --endpoints instead");
     }
 }

@@ -24,6 +24,7 @@ final class DelCommand extends Subcommand implements Callable<Integer> {
             if (result.deleted() >= MANY_KEYS) {
                 err().println("kvctl del: deleted " + result.deleted()
                         + " keys; until the next compaction, this brings them back: "
+                        + kvctl().toSameStore() + " "
                         + UndoCommand.ofDeletion(delete.range(), result.header().revision()));
             }
         }

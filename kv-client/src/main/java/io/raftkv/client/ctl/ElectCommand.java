@@ -49,11 +49,12 @@ final class ElectCommand extends Subcommand implements Callable<Integer> {
 
     private int listen(KvClient client) throws InterruptedException {
         try (var observer = client.observe(text(name))) {
-            while (true) {
+            while (!kvctl().out().checkError()) {
                 var leader = observer.next();
                 var header = new Header(0, 0, leader.modRevision(), 0);
                 print(new GetResult(header, List.of(leader), false, 0));
             }
+            return 0;
         }
     }
 

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.logging.LogManager;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -155,7 +156,7 @@ public final class Kvctl {
         Security.setProperty("keystore.type", "jks");
         // gRPC and Netty log errors of broken connections; the exception reports the same in one line.
         LogManager.getLogManager().reset();
-        System.exit(runProcess(args));
+        System.exit(StandardOutput.checked("kvctl", runProcess(args)));
     }
 
     private static int runProcess(String[] args) {
@@ -194,6 +195,17 @@ public final class Kvctl {
     }
 
     private CommandLine commandLine() {
+        var connector = new ApplyCommand.Connector() {
+            @Override
+            public KvClient connect(List<Endpoint> others, @Nullable Credentials otherUser) {
+                return connectAs(others, otherUser);
+            }
+
+            @Override
+            public String keyspace() {
+                return keyspace;
+            }
+        };
         return new CommandLine(this)
                 .addSubcommand(new PutCommand())
                 .addSubcommand(new GetCommand())
@@ -219,8 +231,8 @@ public final class Kvctl {
                 .addSubcommand(new UserCommand())
                 .addSubcommand(new RoleCommand())
                 .addSubcommand(new AuthCommand())
-                .addSubcommand(new ApplyCommand(this::endpoints, this::connectAs, in))
-                .addSubcommand(ApplyCommand.diff(this::endpoints, this::connectAs, in))
+                .addSubcommand(new ApplyCommand(this::endpoints, connector, in))
+                .addSubcommand(ApplyCommand.diff(this::endpoints, connector, in))
                 .addSubcommand(new MakeMirrorCommand())
                 .addSubcommand(new VersionCommand())
                 .addSubcommand(new CommandLine.HelpCommand());
@@ -246,6 +258,26 @@ public final class Kvctl {
 
     KvClient connectToFirstKeyspace(List<Endpoint> others) {
         return connect(others, tls.config(), credentials(), "");
+    }
+
+    /**
+     * The beginning of a command that reaches the same cluster and keyspace, without the password. A revision or an alarm
+     * means something else in any other.
+     */
+    String toSameStore() {
+        var login = credentials();
+        return "kvctl"
+                + ShellWords.option(
+                        "--endpoints",
+                        endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(",")))
+                + (keyspace.isEmpty() ? "" : ShellWords.option("--keyspace", keyspace))
+                + tls.text()
+                + (login == null ? "" : ShellWords.option("--user", login.user()));
+    }
+
+    /** The value of {@code --keyspace}; empty without it. */
+    String keyspace() {
+        return keyspace;
     }
 
     Duration timeout() {

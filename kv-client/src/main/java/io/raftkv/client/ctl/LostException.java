@@ -2,7 +2,7 @@ package io.raftkv.client.ctl;
 
 import io.raftkv.client.HeldLock;
 
-/** A command has lost what it relies on, such as a lock or a history. The message is meant for the user. */
+/** A command has lost or lacks what it relies on, such as a lock or a history. The message is meant for the user. */
 final class LostException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.HistoryReplacedException;
+import io.raftkv.client.KvException;
+import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.TlsConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,19 +104,21 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
         var to = newPrefix == null ? from : ByteString.copyFrom(newPrefix, kvctl().words());
         try (var source = kvctl().connect();
                 var target = kvctl().connect(destination, destinationTls(), destinationUser(), destinationKeyspace)) {
-            var mirror = new Mirror(source, target, from, noNewPrefix ? ByteString.EMPTY : to, maxOperations);
+            var mirror =
+                    new Mirror(source, target, from, noNewPrefix ? ByteString.EMPTY : to, maxOperations, this::warn);
             if (mirror.copiesItself()) {
                 throw badUsage("the destination is the same cluster, and each copy would be copied again; use another"
                         + " --dest-prefix");
             }
             Thread.ofPlatform().daemon().name("report").start(() -> report(mirror));
-            if (revision > 0) {
-                mirror.followFrom(revision);
-            } else {
-                var copied = mirror.copyAll();
-                err().println("copied " + mirror.total() + " keys at revision " + copied.revision()
-                        + ", now following changes");
-                mirror.followAfter(copied);
+            var atExit = new AtExit(() -> sayHowToResume(mirror));
+            try {
+                copy(mirror);
+            } catch (RequestRefusedException refused) {
+                sayHowToResume(mirror);
+                throw refused;
+            } finally {
+                atExit.cancel();
             }
             return 0;
         } catch (HistoryReplacedException restored) {
@@ -122,6 +126,32 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
                     + ". The destination may have keys that the source has lost: delete the copies, then run"
                     + " make-mirror again without --rev");
         }
+    }
+
+    private void copy(Mirror mirror) throws InterruptedException {
+        if (revision > 0) {
+            mirror.followFrom(revision);
+            return;
+        }
+        long present = mirror.keysInTarget();
+        if (present > 0) {
+            warn("the destination has " + present + " keys already, and keeps those that the source lacks; to resume an"
+                    + " earlier mirror, use --rev");
+        }
+        var copied = mirror.copyAll();
+        err().println("copied " + mirror.total() + " keys at revision " + copied.revision()
+                + ", now following changes");
+        mirror.followAfter(copied);
+    }
+
+    private void sayHowToResume(Mirror mirror) {
+        if (mirror.nextRevision() > 0) {
+            warn("to resume, add --rev=" + mirror.nextRevision());
+        }
+    }
+
+    private void warn(String message) {
+        err().println("kvctl make-mirror: " + message);
     }
 
     private @Nullable Credentials destinationUser() {
@@ -139,12 +169,17 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
         return Optional.of(certificate == null || privateKey == null ? tls : tls.identity(certificate, privateKey));
     }
 
-    /** Prints the total regularly, as etcdctl does. */
+    /** Prints the total regularly, as etcdctl does. It also stands still if the source is down, so that is reported. */
     private void report(Mirror mirror) {
         while (true) {
             LockSupport.parkNanos(REPORT_INTERVAL.toNanos());
             kvctl().out().println(mirror.total());
             kvctl().out().flush();
+            try {
+                mirror.probeSource();
+            } catch (KvException silent) {
+                warn("waiting for the source: " + silent.getMessage());
+            }
         }
     }
 }

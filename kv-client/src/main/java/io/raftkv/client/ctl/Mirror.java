@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Copies the keys with a prefix from one cluster to another. Each revision becomes one transaction, unless it is too
@@ -38,14 +39,24 @@ final class Mirror {
     private final List<Op> operations = new ArrayList<>();
     private long bytes;
     private final AtomicLong total = new AtomicLong();
+    private final Consumer<String> warnings;
+    private volatile long nextRevision;
 
     /**
      * A mirror that has copied nothing yet.
      *
      * @param newPrefix replaces the prefix in the target
      * @param maxOperations the maximum number of operations in a transaction
+     * @param warnings receives a line when the target stops accepting changes, and when it accepts them again
      */
-    Mirror(KvClient source, KvClient target, ByteString prefix, ByteString newPrefix, int maxOperations) {
+    Mirror(
+            KvClient source,
+            KvClient target,
+            ByteString prefix,
+            ByteString newPrefix,
+            int maxOperations,
+            Consumer<String> warnings) {
+        this.warnings = warnings;
         this.source = source;
         this.target = target;
         this.prefix = prefix;
@@ -56,6 +67,22 @@ final class Mirror {
     /** The number of keys and changes copied so far. Any thread may call this. */
     long total() {
         return total.get();
+    }
+
+    /** The first revision that is not copied completely; 0 until all keys have been copied once. Any thread may call this. */
+    long nextRevision() {
+        return nextRevision;
+    }
+
+    /** The number of keys that the target has where the copies go. */
+    long keysInTarget() {
+        return target.get(Get.of(KeyRange.prefix(newPrefix)).content(Get.Content.COUNT))
+                .count();
+    }
+
+    /** Fails unless the source answers. A watch would only wait for it. Any thread may call this. */
+    void probeSource() {
+        source.get(Get.of(KeyRange.prefix(prefix).key()).content(Get.Content.KEYS));
     }
 
     /** Whether the copies would be copied again, without end. Fails if one of the clusters does not answer. */
@@ -83,11 +110,13 @@ final class Mirror {
 
     /** Copies all changes that follow {@link #copyAll}, until the watch fails. */
     void followAfter(Header copied) throws InterruptedException {
+        nextRevision = copied.revision() + 1;
         follow(source.watchAfter(copied, Watch.of(KeyRange.prefix(prefix))));
     }
 
     /** Copies all changes from this revision on, until the watch fails. */
     void followFrom(long revision) throws InterruptedException {
+        nextRevision = revision;
         follow(source.watch(Watch.of(KeyRange.prefix(prefix)).from(revision)));
     }
 
@@ -99,6 +128,7 @@ final class Mirror {
                     if (event.pair().modRevision() != before) {
                         commit();
                         before = event.pair().modRevision();
+                        nextRevision = before;
                     }
                     if (event.type() == WatchEvent.Type.PUT) {
                         put(event.pair());
@@ -107,6 +137,7 @@ final class Mirror {
                     }
                 }
                 commit();
+                nextRevision = Math.max(nextRevision, before + 1); // a watch never splits a revision
             }
         }
     }
@@ -131,6 +162,7 @@ final class Mirror {
 
     /** Repeats a transaction until the target answers. That is safe, because it sets the same values again. */
     private void commit() throws InterruptedException {
+        boolean hasWaited = false;
         while (!operations.isEmpty()) {
             try {
                 target.txn(Txn.when().then(operations.toArray(Op[]::new)));
@@ -138,8 +170,15 @@ final class Mirror {
                 operations.clear();
                 bytes = 0;
             } catch (OutcomeUnknownException | UnavailableException noAnswer) {
+                if (!hasWaited) {
+                    warnings.accept("waiting for the destination: " + noAnswer.getMessage());
+                }
+                hasWaited = true;
                 Thread.sleep(PAUSE);
             }
+        }
+        if (hasWaited) {
+            warnings.accept("the destination answers again");
         }
     }
 }

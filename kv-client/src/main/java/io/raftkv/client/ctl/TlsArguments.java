@@ -72,6 +72,15 @@ final class TlsArguments {
                 certificate == null || privateKey == null ? config : config.identity(certificate, privateKey));
     }
 
+    /** These options as they would be typed, each after a space. */
+    String text() {
+        return (trustedCa == null ? "" : ShellWords.option("--cacert", trustedCa))
+                + (certificate == null ? "" : ShellWords.option("--cert", certificate))
+                + (privateKey == null ? "" : ShellWords.option("--key", privateKey))
+                + (isUnchecked ? " --insecure-skip-tls-verify" : "")
+                + (isPlaintextAllowed ? "" : " --insecure-transport=false");
+    }
+
     /** Invalid usage because of a file that cannot be used. */
     ParameterException refused(IllegalArgumentException unusable) {
         return new ParameterException(command.commandLine(), String.valueOf(unusable.getMessage()), unusable);

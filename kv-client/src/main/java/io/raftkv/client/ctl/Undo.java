@@ -12,6 +12,7 @@ import io.raftkv.client.OutcomeUnknownException;
 import io.raftkv.client.Put;
 import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Txn;
+import io.raftkv.client.ctl.format.ControlCharacters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -142,6 +143,12 @@ final class Undo {
                 } else if (isBeyondLimit(reason) && !reason.contains("response")) {
                     finish(batch.getFirst(), Outcome.TOO_LARGE, open);
                     batchSize = KEYS_PER_BATCH;
+                } else if (refused.code().equals("PERMISSION_DENIED") && batch.size() > 1) {
+                    batchSize = 1; // to find the key
+                } else if (refused.code().equals("PERMISSION_DENIED")) {
+                    throw new LostException(reason + " for the key "
+                            + ControlCharacters.escape(batch.getFirst().key())
+                            + ", or for another key with its former lease");
                 } else {
                     throw refused;
                 }

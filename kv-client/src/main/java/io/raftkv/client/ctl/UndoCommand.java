@@ -47,14 +47,14 @@ final class UndoCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Write nothing, and print what would happen to each key.")
     private boolean isDryRun;
 
-    /** The command line that undoes exactly the deletion of this range at this revision. */
+    /** The words after {@code kvctl} that undo exactly the deletion of this range at this revision. */
     static String ofDeletion(KeyRange range, long revision) {
-        var command = "kvctl undo --revision=" + (revision - 1) + " --until=" + revision;
+        var command = "undo --revision=" + (revision - 1) + " --until=" + revision;
         var prefix = range.key().toStringUtf8();
         // The revisions are enough. The prefix spares the user the right to read all keys.
         boolean canBeTyped = ControlCharacters.escape(range.key()).equals(prefix);
         return canBeTyped && range.equals(KeyRange.prefix(range.key()))
-                ? command + " --prefix='" + prefix.replace("'", "'\\''") + "'"
+                ? command + " --prefix=" + ShellWords.quoted(prefix)
                 : command;
     }
 
@@ -85,15 +85,15 @@ final class UndoCommand extends Subcommand implements Callable<Integer> {
                         + last);
             }
             new Undo(client, revision, last, isDryRun ? Undo.Mode.DRY_RUN : Undo.Mode.WRITE, this::note).run(range);
-        } catch (KvException e) {
+        } catch (KvException | LostException e) {
+            String reason = String.valueOf(e.getMessage());
             var done = count(Outcome.RESTORED) == 0 || isDryRun
                     ? ""
                     : " (keys written back so far: " + count(Outcome.RESTORED) + ")";
             tell(
-                    e.getMessage().contains("has been compacted")
+                    reason.contains("has been compacted")
                             ? compacted(client, range) + done
-                            : e.getMessage() + done + "; when this is fixed, run the command again with --until="
-                                    + last);
+                            : reason + done + "; when this is fixed, run the command again with --until=" + last);
             return 1;
         }
         summarize(last);

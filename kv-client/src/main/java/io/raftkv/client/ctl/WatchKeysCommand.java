@@ -65,13 +65,16 @@ final class WatchKeysCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    /** Prints events, or runs a program for each, until the watch ends. */
+    /** Prints events, or runs a program for each, until the watch ends or nobody reads the output any more. */
     private int follow(Watcher watcher, List<String> command, Charset charset) throws InterruptedException {
         while (true) {
             var events = watcher.next();
             if (command.isEmpty()) {
                 synchronized (this) {
                     kvctl().format(Style.SIMPLE).events(events);
+                }
+                if (kvctl().out().checkError()) {
+                    return 0;
                 }
                 continue;
             }

@@ -36,6 +36,11 @@ public final class ApplyCommand implements Callable<Integer> {
     public interface Connector {
         /** Opens a client for {@code user}, or if that is null for the user of the command line. */
         KvClient connect(List<Endpoint> endpoints, @Nullable Credentials user);
+
+        /** The keyspace that these clients name; empty for none. */
+        default String keyspace() {
+            return "";
+        }
     }
 
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -106,6 +111,9 @@ public final class ApplyCommand implements Callable<Integer> {
                 return isDiff && !plan.isEmpty() ? 1 : 0;
             }
             return watch ? watch(cluster, declared) : apply(cluster, declared);
+        } catch (UnfitFileException unfit) {
+            complain(String.valueOf(unfit.getMessage()));
+            return 1;
         }
     }
 

@@ -39,6 +39,9 @@ final class AuthPlan {
             plan.planRoles(roles);
         }
         var users = declared.users();
+        if (users != null && roles == null) {
+            requireRoles(users, auth.roles().names());
+        }
         if (users != null) {
             plan.planUsers(users, isEnabled ? logsIn : any -> true);
         }
@@ -56,6 +59,18 @@ final class AuthPlan {
                             : PlannedChange.decisive("enable authentication", () -> enable(declared, auth)));
         }
         return steps;
+    }
+
+    /** A file without roles relies on those of the cluster. */
+    private static void requireRoles(Map<String, Declaration.User> users, List<String> present) {
+        for (var user : users.values()) {
+            for (String role : user.roles()) {
+                if (!role.equals(ROOT) && !present.contains(role)) {
+                    throw new UnfitFileException(
+                            "the role '" + role + "' does not exist; correct its name, or declare it under roles");
+                }
+            }
+        }
     }
 
     /**

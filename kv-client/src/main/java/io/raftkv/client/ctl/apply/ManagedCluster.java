@@ -73,7 +73,9 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
             client.auth().roles();
         } catch (RequestRefusedException refused) {
             if (!logsIn(root)) {
-                throw refused;
+                throw new UnfitFileException(
+                        refused.getMessage() + ", and the file's password of root is refused; to change that password,"
+                                + " give the old one with --user");
             }
             reconnect(endpoints, root);
         }
@@ -106,9 +108,21 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
     /** Leaves out the members that do not answer. */
     List<State> states(List<Member> members) {
         return members.stream()
-                .flatMap(member -> member.endpoint().stream().map(at -> state(member, at)))
-                .filter(Objects::nonNull)
+                .flatMap(member -> places(member).stream()
+                        .map(at -> state(member, at))
+                        .filter(Objects::nonNull)
+                        .limit(1))
                 .toList();
+    }
+
+    /** A replica of a keyspace without ports of its own has no URL, but answers at its machine. */
+    private List<Endpoint> places(Member member) {
+        return member.endpoint().map(List::of).orElse(keyspace().isEmpty() ? List.of() : given);
+    }
+
+    /** The name of the keyspace; empty for the first one. */
+    String keyspace() {
+        return connector.keyspace().equals("default") ? "" : connector.keyspace();
     }
 
     private @Nullable State state(Member member, Endpoint endpoint) {

@@ -52,6 +52,8 @@ final class Reconciler {
                         .filter(step -> step.kind() == PlannedChange.Kind.WAIT)
                         .map(PlannedChange::text)
                         .toList();
+            } catch (UnfitFileException unfit) {
+                return List.of(String.valueOf(unfit.getMessage()));
             } catch (KvException failure) {
                 left = List.of("cannot " + doing + ": " + failure.getMessage());
                 if (isFinal(failure)) {

@@ -60,7 +60,7 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
         var others = alarms.stream()
                 .filter(alarm -> alarm.type() != Alarm.Type.NOSPACE)
                 .map(alarm -> PlannedChange.byHand("member " + Long.toHexString(alarm.memberId()) + " has the alarm "
-                        + alarm.type() + "; replace it, then run 'kvctl alarm disarm'"))
+                        + alarm.type() + "; replace it, then run " + disarm()))
                 .toList();
         steps.addAll(others);
         if (alarms.isEmpty() || !others.isEmpty()) {
@@ -73,7 +73,7 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
             if (alarms.stream().anyMatch(alarm -> alarm.memberId() == member.id())) {
                 hasRoom = false;
                 steps.add(PlannedChange.byHand("the alarm NOSPACE stays while member " + Long.toHexString(member.id())
-                        + " does not answer this client; if it has room or is down, run 'kvctl alarm disarm'"));
+                        + " " + silence(member) + "; if it has room or is down, run " + disarm()));
             }
         }
         for (var state : states) {
@@ -84,9 +84,9 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
                 if (status.dbSizeInUse() < status.dbSizeQuota()) {
                     steps.add(PlannedChange.upkeep("defragment " + name, () -> cluster.defragment(state)));
                 }
-                steps.add(PlannedChange.byHand(
-                        "the alarm NOSPACE stays while " + name + " is over its quota; delete keys, keep"
-                                + " fewer revisions, or raise --quota-backend-bytes"));
+                steps.add(PlannedChange.byHand("the alarm NOSPACE stays while " + name
+                        + " is over its quota; delete keys, keep" + " fewer revisions, or raise "
+                        + (isFirstKeyspace() ? "--quota-backend-bytes" : "it with " + setQuota("SIZE"))));
             }
         }
         if (hasRoom) {
@@ -94,13 +94,20 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
         }
     }
 
-    /** The quota is a flag of each server, which no request changes. */
+    /** The quota is a flag of each server, or a setting of the keyspace that its own users may not change. */
     private void planQuota(long quota, List<PlannedChange> steps) {
         var members = cluster.list();
         var states = cluster.states(members);
+        if (!isFirstKeyspace() && !states.isEmpty()) { // all its replicas have the same one
+            long present = Math.max(0, states.getFirst().status().dbSizeQuota());
+            if (present != quota) {
+                steps.add(PlannedChange.byHand("run " + setQuota(Long.toString(quota)) + "; it has " + present));
+            }
+            return;
+        }
         for (var member : silent(members, states)) {
-            steps.add(PlannedChange.byHand("check the quota of member " + Long.toHexString(member.id())
-                    + ", which does not answer this client"));
+            steps.add(PlannedChange.byHand(
+                    "check the quota of member " + Long.toHexString(member.id()) + ", which " + silence(member)));
         }
         for (var state : states) {
             long present = Math.max(0, state.status().dbSizeQuota());
@@ -109,6 +116,24 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
                         + quota + "; it has " + present));
             }
         }
+    }
+
+    private boolean isFirstKeyspace() {
+        return cluster.keyspace().isEmpty();
+    }
+
+    private String disarm() {
+        return "'kvctl " + (isFirstKeyspace() ? "" : "--keyspace " + cluster.keyspace() + " ") + "alarm disarm'";
+    }
+
+    private String setQuota(String size) {
+        return "'kvctl keyspace set " + cluster.keyspace() + " --quota " + size + "'";
+    }
+
+    private String silence(Member member) {
+        return isFirstKeyspace() || member.endpoint().isPresent()
+                ? "does not answer this client"
+                : "answers at none of --endpoints (its machine is " + member.name() + ")";
     }
 
     private static List<Member> silent(List<Member> members, List<ManagedCluster.State> states) {

@@ -94,6 +94,10 @@ public record YamlValue(String name, Node node) {
         if (!(node instanceof ScalarNode scalar) || scalar.getTag().equals(Tag.NULL)) {
             throw wrong("must be one value; put text in quotation marks if it is empty or looks like YAML");
         }
+        if (scalar.getTag().equals(Tag.BINARY) || !scalar.getTag().startsWith(Tag.PREFIX)) {
+            throw wrong("has the tag " + scalar.getTag().getValue().replace(Tag.PREFIX, "!!")
+                    + ", which is not supported; put text that begins with ! in quotation marks");
+        }
         String text = scalar.getValue();
         if (scalar.isPlain() && text.matches("(?s)[\u2018-\u201F].*")) {
             throw wrong("begins with a curly quotation mark: use \" or '");

@@ -29,6 +29,8 @@ class DeclarationFileTest {
         {roles: [], users: [{name: a, roles: [b]}]}            | the role 'b', which the file does not declare
         roles: [{name: a, permissions: [{type: read}]}]        | needs one of key,
         members: [{name: a, peer-urls: ['a:2380']}]            | must be a URL such as
+        users: [{name: !!binary /w==}]                         | has the tag !!binary
+        users: [{name: !secret ann}]                           | has the tag !secret
         members: []                                            | needs a member that is not a learner
         quota-backend-bytes: 8GiB                              | without a unit
         users: [                                               | not valid YAML
