@@ -97,6 +97,22 @@ class ElectionTest {
                 .isFalse();
     }
 
+    @Safety
+    @Test
+    void logIsNeverLongEnoughToMakeUpForAnEarlierTerm() { // P 5.4.1
+        var longest = new LogPosition(Long.MAX_VALUE / 2, 1);
+        assertThat(longest.isAtLeastAsUpToDateAs(new LogPosition(2, 2))).isFalse();
+    }
+
+    @Test
+    void logsAreComparedAlikeHoweverLargeTheirNumbersAre() { // P 5.4.1
+        long large = 1L << 40;
+        var last = new LogPosition(large, large);
+        assertThat(last.isAtLeastAsUpToDateAs(new LogPosition(large, large))).isTrue();
+        assertThat(last.isAtLeastAsUpToDateAs(new LogPosition(1, large))).isTrue();
+        assertThat(last.isAtLeastAsUpToDateAs(new LogPosition(1, 1))).isTrue();
+    }
+
     @Test
     void preVoteDoesNotRaiseAnybodysTerm() {
         var cluster = Cluster.of(3);

@@ -151,6 +151,30 @@ class ReplicationTest {
         assertThat(raft.log().termRuns()).containsExactly(new LogPosition(1, 1), new LogPosition(3, 3));
     }
 
+    /** A leader of term 4 can have been elected without the entry of term 3, as in Figure 8 (d). */
+    @Safety
+    @Test
+    void followerReplacesAConflictingEntryEvenIfItsTermIsLater() { // P Figure 2, AppendEntries 3.
+        var raft = follower(1, 3);
+        step(raft, append(1, 1, entry(2, 2), entry(3, 4)));
+        assertThat(raft.log().termAt(2)).isEqualTo(2);
+    }
+
+    @Safety
+    @Test
+    void followerRejectsARequestEvenIfItsOwnPreviousEntryIsOfALaterTerm() { // P Figure 2, AppendEntries 2.
+        var raft = follower(1, 3);
+        step(raft, append(2, 2, entry(3, 4)));
+        assertThat(raft.log().last()).isEqualTo(new LogPosition(2, 3));
+    }
+
+    @Safety
+    @Test
+    void followerAcknowledgesNoFurtherThanAHeartbeatReaches() { // P 5.3
+        var effects = step(follower(1, 1, 1), append(1, 1)); // the leader may have different entries from index 2 on
+        assertThat(sent(effects)).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 2, 0, 1));
+    }
+
     @Safety
     @Test
     void followerFindsAConflictAtAnyEntryOfARequest() { // P Figure 2, AppendEntries 3.
@@ -254,7 +278,14 @@ class ReplicationTest {
     void followerCommitsNoFurtherThanTheRequestReaches() {
         var raft = follower(1, 1, 1);
         step(raft, new AppendEntries(2, 1, 2, new LogPosition(2, 1), List.of(), 3, 0));
-        assertThat(raft.log().commitIndex()).isEqualTo(2); // the leader may have a different entry at index 3
+        assertThat(raft.log().commitIndex()).isLessThan(3); // the leader may have a different entry at index 3
+    }
+
+    @Test
+    void followerCommitsAsFarAsTheRequestReachesIfTheLeaderHasCommittedMore() { // P Figure 2, AppendEntries 5.
+        var raft = follower(1, 1, 1);
+        step(raft, new AppendEntries(2, 1, 2, new LogPosition(2, 1), List.of(), 3, 0));
+        assertThat(raft.log().commitIndex()).isEqualTo(2);
     }
 
     @Safety

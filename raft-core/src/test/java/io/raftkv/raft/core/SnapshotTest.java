@@ -366,6 +366,14 @@ class SnapshotTest {
         assertThat(solo.raft().log().uncommittedBytes()).isZero();
     }
 
+    @Safety
+    @Test
+    void snapshotReplacesALogWhoseEntryThereIsOfALaterTerm() { // P Figure 13, 7.
+        var solo = Solo.follower(1, 1, 3, 3);
+        solo.receive(install(4, 3, 2));
+        assertThat(solo.raft().log().last()).isEqualTo(new LogPosition(3, 2));
+    }
+
     @Test
     void entriesOfALogThatASnapshotReplacedAreNoLongerInMemory() { // P Figure 13, 7.
         var solo = Solo.follower(1, 1, 1, 1, 1);

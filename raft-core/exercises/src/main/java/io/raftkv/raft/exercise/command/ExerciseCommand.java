@@ -124,7 +124,7 @@ public final class ExerciseCommand {
         Exercise exercise = name == null ? workspace.next() : Course.named(name);
         Folder folder = workspace.folderOf(exercise);
         if (folder.exists()) {
-            throw new Unusable(exercise.name() + " is started already, in " + folder.path()
+            throw new Unusable(exercise.name() + " is started already, in " + folder.path().toAbsolutePath()
                     + "; to start it again, move that folder away");
         }
         folder.create(exercise.cutFrom(baseOf(exercise, workspace)), home);

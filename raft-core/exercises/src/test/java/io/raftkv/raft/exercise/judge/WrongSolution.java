@@ -172,7 +172,28 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "the later term is more up-to-date",
                     "term > other.term || (term == other.term && index >= other.index)",
                     "index >= other.index"),
+            of(
+                    "elections",
+                    "packs term and index into one number",
+                    "LogPosition.isAtLeastAsUpToDateAs",
+                    "the later term is more up-to-date",
+                    "term > other.term || (term == other.term && index >= other.index)",
+                    "term * 1000 + index >= other.term * 1000 + other.index"),
             COMPARES_INDEX_ONLY,
+            of(
+                    "log-matching",
+                    "keeps a conflicting entry of a later term",
+                    "Log.reconcile",
+                    "an entry conflicts: delete it",
+                    "if (contains(entry.position())) {",
+                    "if (entry.index() < firstIndex() || (entry.index() <= lastIndex && termAt(entry.index()) >= entry.term())) {"),
+            of(
+                    "log-matching",
+                    "answers a heartbeat with the end of its whole log",
+                    "Follower.onAppendEntries",
+                    "acknowledges only what the request covers",
+                    "request.accepted(lastNewIndex)",
+                    "request.accepted(request.entries().isEmpty() ? raft.log().lastIndex() : lastNewIndex)"),
             of(
                     "log-matching",
                     "deletes everything after the previous entry, even without a conflict",
