@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.run;
 
+import io.raftkv.common.ShellWords;
 import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.nemesis.Schedule;
@@ -272,7 +273,7 @@ public record TestSpec(
 
     /** The same for any text. */
     public static String quoted(String text) {
-        return text.matches("[\\w./+,:@%=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWords.of(text);
     }
 
     static void require(boolean holds, String name, Object value, String requirement) {

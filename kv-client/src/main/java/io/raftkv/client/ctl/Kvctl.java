@@ -18,6 +18,7 @@ import io.raftkv.client.ctl.format.JsonFormat;
 import io.raftkv.client.ctl.format.OutputFormat;
 import io.raftkv.client.ctl.format.SimpleFormat;
 import io.raftkv.client.ctl.format.TableFormat;
+import io.raftkv.common.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -2,6 +2,7 @@ package io.raftkv.client.ctl;
 
 import io.raftkv.client.TlsConfig;
 import io.raftkv.client.TlsConfig.ServerCheck;
+import io.raftkv.common.ShellWords;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -10,6 +10,7 @@ import io.raftkv.client.Watch;
 import io.raftkv.client.ctl.Undo.Outcome;
 import io.raftkv.client.ctl.format.ControlCharacters;
 import io.raftkv.client.ctl.format.EtcdJson;
+import io.raftkv.common.ShellWords;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

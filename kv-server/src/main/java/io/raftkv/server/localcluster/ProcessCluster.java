@@ -4,6 +4,7 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
 import io.raftkv.client.KvException;
+import io.raftkv.common.ShellWords;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -238,7 +239,7 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
 
     /** The command line that runs a subcommand for this cluster. */
     String command(String subcommand) {
-        var flag = directory().equals(Path.of(DEFAULT_DIRECTORY)) ? "" : " --data-dir=" + directory();
+        var flag = directory().equals(Path.of(DEFAULT_DIRECTORY)) ? "" : ShellWords.option("--data-dir", directory());
         return ScriptPath.of("kv-server/bin/cluster") + " " + subcommand + flag;
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.server.localcluster;
 
+import io.raftkv.common.ShellWords;
 import java.nio.file.Path;
 
 /** Paths of this project's scripts in suggested commands. They work in the directory in which this process was started. */
@@ -25,6 +26,6 @@ final class ScriptPath {
         var path = relative.length() < absolute.length() ? relative : absolute;
         // Without a slash, the shell would look for the script on the PATH.
         var command = path.contains("/") ? path : "./" + path;
-        return command.matches("[\\w./+,@%-]+") ? command : "'" + command.replace("'", "'\\''") + "'";
+        return ShellWords.of(command);
     }
 }

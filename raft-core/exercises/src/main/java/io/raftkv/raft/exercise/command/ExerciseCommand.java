@@ -2,6 +2,7 @@ package io.raftkv.raft.exercise.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.common.ShellWords;
 import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Course;
 import io.raftkv.raft.exercise.course.Exercise;
@@ -124,8 +125,8 @@ public final class ExerciseCommand {
         Exercise exercise = name == null ? workspace.next() : Course.named(name);
         Folder folder = workspace.folderOf(exercise);
         if (folder.exists()) {
-            throw new Unusable(exercise.name() + " is started already, in " + folder.path().toAbsolutePath()
-                    + "; to start it again, move that folder away");
+            throw new Unusable(exercise.name() + " is started already, in "
+                    + folder.path().toAbsolutePath() + "; to start it again, move that folder away");
         }
         folder.create(exercise.cutFrom(baseOf(exercise, workspace)), home);
         out.println(exercise.title());
@@ -343,7 +344,7 @@ public final class ExerciseCommand {
         if (File.separatorChar == '\\') {
             return text.matches("[\\w.:\\\\-]+") ? text : '"' + text + '"';
         }
-        return text.matches("[\\w./+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWords.of(text);
     }
 
     private void compare(Folder folder, Core core) throws IOException {

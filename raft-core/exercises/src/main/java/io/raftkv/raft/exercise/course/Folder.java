@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.common.ShellWords;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,7 +102,7 @@ public record Folder(Path path, Exercise exercise) {
         files.computeIfPresent("pom.xml", (name, pom) -> pom.replace("EXERCISE", "raft-" + exercise.name()));
         files.put("README.md", exercise.sheet() + HOW_TO_WORK);
         files.put(".gitignore", "target/\n");
-        files.put("exercise", SCRIPT.replace("'HOME'", "'" + home.toString().replace("'", "'\\''") + "'"));
+        files.put("exercise", SCRIPT.replace("'HOME'", ShellWords.quoted(home.toString())));
         if (File.separatorChar == '\\') {
             files.put(
                     "exercise.cmd",
