@@ -15,6 +15,9 @@ public record Assignment(long server, long machine, Stage stage, String trouble,
     /** The trouble of a founder that was deleted while its log was empty. So it has never helped to commit an entry. */
     public static final String NEVER_USED = "its group could not elect a first leader";
 
+    /** The trouble of a replica that would start, but must not: only its leader can tell that its data is too old. */
+    public static final String LOST_ENTRIES = "it has lost entries that it had acknowledged";
+
     /** How far a replica has come. */
     public enum Stage {
         /** It has never run. Only now may its machine create an empty directory for it. */

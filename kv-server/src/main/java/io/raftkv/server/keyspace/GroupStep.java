@@ -15,6 +15,7 @@ import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.proto.CatalogChange;
 import io.raftkv.server.proto.CatalogChange.Report.Event;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The next thing that the leader of a keyspace does to make its group agree with the catalog. A move is: join as a
@@ -34,8 +35,12 @@ sealed interface GroupStep {
     /** Transfers the leadership. */
     record HandOver(long server) implements GroupStep {}
 
-    /** The next step; none if there is nothing to do, or nothing yet, or this replica does not lead. */
-    static Optional<GroupStep> next(Catalog catalog, long group, RaftStatus status) {
+    /**
+     * The next step; none if there is nothing to do, or nothing yet, or this replica does not lead.
+     *
+     * @param withLostEntries the replicas that lack entries which they have acknowledged
+     */
+    static Optional<GroupStep> next(Catalog catalog, long group, RaftStatus status, Set<Long> withLostEntries) {
         Keyspace keyspace = catalog.keyspace(group);
         Configuration members = status.configuration();
         if (keyspace == null
@@ -45,12 +50,22 @@ sealed interface GroupStep {
                 || !members.members().stream().allMatch(catalog::hasIssued)) {
             return Optional.empty();
         }
-        return report(keyspace, members)
+        return giveUp(keyspace, members, withLostEntries)
+                .or(() -> report(keyspace, members))
                 .or(() -> remove(catalog, keyspace, status))
                 .or(() -> admit(keyspace, status))
                 .or(() -> canLead(keyspace.preferred(), status)
                         ? Optional.of(new HandOver(keyspace.preferred()))
                         : Optional.empty());
+    }
+
+    /** One that the majority needs is kept. Its leader steps down instead, and it catches up in the next term. */
+    private static Optional<GroupStep> giveUp(Keyspace keyspace, Configuration members, Set<Long> withLostEntries) {
+        return keyspace.replicas().stream()
+                .filter(replica -> withLostEntries.contains(replica.server()) && !replica.isLost())
+                .filter(replica -> members.isMajority(other -> !withLostEntries.contains(other)))
+                .findFirst()
+                .map(replica -> new Report(Changes.lost(keyspace.group(), replica.server(), Assignment.LOST_ENTRIES)));
     }
 
     private static Optional<GroupStep> report(Keyspace keyspace, Configuration members) {

@@ -310,7 +310,15 @@ public final class KeyspaceAdmin {
                 : layout.catalog().named(name);
         refuseIf(
                 request.getReplace() != RestoreKeyspaceRequest.Replace.ANY && old != null && layout.hasMajority(old),
-                "keyspace " + name + " has a majority, so it needs no recovery");
+                "keyspace " + name + " "
+                        + (old != null && layout.reliesOnLeavingReplica(old)
+                                ? Planner.MAY_BE_STUCK
+                                : "has a majority, so it needs no recovery"));
+        if (old == null && layout.catalog().named(name) != null) {
+            throw new CatalogException(
+                    CatalogException.Kind.ALREADY_EXISTS,
+                    "keyspace " + name + " already exists; to give up its data, add --replace " + name);
+        }
         refuseIf(
                 layout.catalog().machine(self).draining(),
                 layout.nameOf(self) + " is drained; use the endpoint of another machine");

@@ -96,6 +96,17 @@ final class Layout {
         return keyspace.isMajority(this::works);
     }
 
+    /**
+     * Whether a keyspace has a majority only thanks to a replica that is leaving. If its group has begun to remove that one,
+     * it also needs a majority of the others (P 6), and the catalog cannot tell whether it has.
+     */
+    boolean reliesOnLeavingReplica(Keyspace keyspace) {
+        var staying = keyspace.staying().stream().filter(keyspace::votes).toList();
+        return hasMajority(keyspace)
+                && staying.size() >= keyspace.wantedReplicas()
+                && 2 * staying.stream().filter(this::works).count() <= staying.size();
+    }
+
     /** How many replicas are being copied to their machines. */
     long copies() {
         return copies;

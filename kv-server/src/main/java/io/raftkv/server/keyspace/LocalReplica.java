@@ -76,7 +76,8 @@ final class LocalReplica {
 
     /** Whether its successor on this machine would probably fail in the same way. */
     boolean hasFailed() {
-        return !List.of("", MISSING, DAMAGED, Assignment.NEVER_USED).contains(trouble);
+        return !List.of("", MISSING, DAMAGED, Assignment.NEVER_USED, Assignment.LOST_ENTRIES)
+                .contains(trouble);
     }
 
     /**
@@ -88,6 +89,11 @@ final class LocalReplica {
      * @param isCurrent whether the catalog has everything that was committed before this process began
      */
     void provide(Keyspace keyspace, Assignment assignment, boolean isCurrent, long now) {
+        if (assignment.trouble().equals(Assignment.LOST_ENTRIES)) {
+            stop(); // it could vote for a leader that lacks these entries
+            suffer(keyspace, Assignment.LOST_ENTRIES, now);
+            return;
+        }
         Throwable ofNode = failure;
         if (ofNode != null) {
             stop();
@@ -214,7 +220,8 @@ final class LocalReplica {
         if (news != null) {
             attempts.begin(first.record(news), now);
         } else if (running != null
-                && GroupStep.next(catalog, replica.group(), running.status()).isPresent()) {
+                && GroupStep.next(catalog, replica.group(), running.status(), running.peersWithLostEntries())
+                        .isPresent()) {
             attempts.begin(lead(running), now);
         }
         return LoopBody.WHEN_WOKEN;
@@ -251,7 +258,8 @@ final class LocalReplica {
                     RaftStatus status = running.status();
                     return status.commitIndex() < index
                             ? null
-                            : GroupStep.next(catalog, replica.group(), status).orElse(null);
+                            : GroupStep.next(catalog, replica.group(), status, running.peersWithLostEntries())
+                                    .orElse(null);
                 }))
                 .thenCompose(step -> switch (step) {
                     case null -> CompletableFuture.<Void>completedFuture(null);

@@ -24,6 +24,11 @@ final class Planner {
     /** How many replicas may be copied at a time. Moves that repair nothing can use only half of that. */
     static final int COPIES_AT_ONCE = 4;
 
+    /** Follows the name of a keyspace that {@link Layout#reliesOnLeavingReplica relies on a leaving replica}. */
+    static final String MAY_BE_STUCK =
+            "has a majority only with a replica that is leaving. If it has no leader and the others"
+                    + " are lost for good, save it with kvctl --keyspace NAME snapshot save, and use keyspace restore --replace";
+
     private static final String NO_PLACE =
             "no other machine can take it; add one that is in another failure domain, or start or undrain one";
 
@@ -117,6 +122,9 @@ final class Planner {
                     keyspace,
                     "has no majority; bring its machines back. If they are lost for good, use kvctl keyspace recover or restore");
             return;
+        }
+        if (layout.reliesOnLeavingReplica(keyspace)) {
+            explain(keyspace, MAY_BE_STUCK);
         }
         if (keyspace.staying().size() > keyspace.wantedReplicas()) {
             shrink(keyspace);

@@ -97,7 +97,7 @@ final class RecoveryFromSurvivors {
             var best = best(candidates);
             if (best == null) {
                 report.accept(entry.name()
-                        + ": NOT RECOVERED, it has no surviving replica with data; restore it from a backup"
+                        + ": NOT RECOVERED, no replica in these directories has data; if it is lost, restore it from a backup"
                         + (group == Catalog.FIRST_GROUP ? "" : " with 'kvctl keyspace restore'"));
                 return entry;
             }

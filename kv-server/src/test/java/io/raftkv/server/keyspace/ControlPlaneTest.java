@@ -295,6 +295,63 @@ class ControlPlaneTest {
     }
 
     @Test
+    void replicaThatHasLostAcknowledgedEntriesIsReplaced() {
+        for (int seed = 1; seed <= 5; seed++) {
+            var machines = new Machines(seed, 3);
+            long lost = rollBackAFollower(machines, 3).server();
+
+            machines.until(() -> machines.keyspace("a").replica(lost) == null && machines.isWhole("a"));
+
+            assertThat(machines.write("a")).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void shrinkingKeyspaceNeverWaitsForAReplicaThatHasLostEntries() {
+        for (int seed = 1; seed <= 10; seed++) {
+            var machines = new Machines(seed, 3);
+            rollBackAFollower(machines, 3);
+
+            machines.admin(admin -> admin.set(resize("a", 2)));
+
+            machines.until(() -> machines.keyspace("a").wantedReplicas() == 2 && machines.isWhole("a"));
+            assertThat(machines.write("a")).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void replicaThatHasLostEntriesCatchesUpInANewTermIfTheMajorityNeedsIt() {
+        var machines = new Machines(1, 3);
+        long lost = rollBackAFollower(machines, 2).server();
+        long term = machines.keyspace("a").term();
+
+        machines.until(() -> machines.keyspace("a").term() > term && machines.isWhole("a"));
+
+        assertThat(machines.keyspace("a").replica(lost).isLost()).isFalse();
+        assertThat(machines.write("a")).isEqualTo(3);
+    }
+
+    /** Adds the keyspace {@code a} with two writes. A follower loses the second, and no entry of the first keyspace. */
+    private static Assignment rollBackAFollower(Machines machines, int replicas) {
+        machines.add("a", replicas);
+        machines.write("a");
+        machines.until(() -> machines.isWhole("a"));
+        machines.runFor(10);
+        // The last one, because a keyspace that shrinks gives up the first.
+        Assignment follower = machines.keyspace("a").replicas().reversed().stream()
+                .filter(replica -> replica.machine() != machines.leaderOf("a"))
+                .findFirst()
+                .orElseThrow();
+        machines.cluster.disk(follower.machine()).lieAboutForce();
+        machines.write("a");
+        machines.simulation.runFor(Duration.ofMillis(100));
+        machines.cluster.crash(follower.machine());
+        machines.cluster.disk(follower.machine()).repair();
+        machines.restart(follower.machine());
+        return follower;
+    }
+
+    @Test
     void replicaThatIsNewerThanAnOldCatalogIsNotDeleted() {
         var machines = new Machines(1, 3);
         machines.add("a", 3);

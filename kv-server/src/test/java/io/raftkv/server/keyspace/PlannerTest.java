@@ -53,6 +53,20 @@ class PlannerTest {
     }
 
     @Test
+    void keyspaceThatHasAMajorityOnlyWithALeavingReplicaIsToldTheWayOut() {
+        var cluster = new Cluster().machine("", 1).machine("", 1).machine("", 1).add("a", 3);
+        long group = cluster.catalog.named("a").group();
+        cluster.apply(Changes.configure(group, 2, null, null));
+        cluster.plan().steps().forEach(cluster::apply);
+        assertThat(cluster.notes()).noneMatch(note -> note.contains("restore --replace"));
+
+        cluster.apply(Changes.lost(
+                group, cluster.catalog.named("a").staying().getFirst().server(), "it is gone"));
+
+        assertThat(cluster.notes()).anyMatch(note -> note.contains("restore --replace"));
+    }
+
+    @Test
     void replicaMovesWhenItsMachineJoinsTheFailureDomainOfAnother() {
         var cluster =
                 new Cluster().machine("east", 1).machine("west", 1).add("a", 2).machine("north", 1);

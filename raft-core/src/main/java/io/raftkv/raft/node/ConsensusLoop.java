@@ -346,8 +346,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
 
     private void stepFromPeer(Message message, long now) {
         lag.hear(message);
-        lostEntries.hear(message, now);
-        Message admitted = space.admit(message);
+        Message admitted = lostEntries.hear(message, now) ? space.admit(message) : null;
         if (admitted == null) {
             return;
         }

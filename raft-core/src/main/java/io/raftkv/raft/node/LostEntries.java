@@ -13,8 +13,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a leader report a follower that lacks entries which it has acknowledged: it was started from an older copy of its data,
  * or its disk ignores fsync. Raft assumes that this cannot happen, so {@code matchIndex} never falls (P Figure 2). The core
- * takes such a follower's rejections for late ones, and the follower gets no further until the next term, or until it
- * needs a snapshot.
+ * takes such a follower's rejections for late ones, and the follower gets no further until the next term.
+ *
+ * <p>Once it is reported, its rejections are kept from the core, which so takes it for crashed. Otherwise the leader would
+ * count on it when it changes the members, and would keep leading a majority that can commit nothing.
  *
  * <p>A late rejection is soon followed by an acceptance. So only a long run of them counts. Used only by the consensus loop.
  */
@@ -27,7 +29,7 @@ final class LostEntries {
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Rejections of acknowledged entries, without an acceptance between them. */
-    private record Run(long term, long rejections, long reportAt) {}
+    private record Run(long term, long rejections, long reportAt, boolean isReported) {}
 
     private final Raft raft;
     private final RaftMetrics metrics;
@@ -40,26 +42,30 @@ final class LostEntries {
         this.metrics = metrics;
     }
 
-    /** Must be called with each message from a peer. */
-    void hear(Message message, long now) {
+    /** Must be called with each message from a peer. Returns whether the core should get it. */
+    boolean hear(Message message, long now) {
         if (message instanceof Rejected rejected && rejected.term() == raft.currentTerm()) {
-            raft.progress().stream()
-                    .filter(peer -> peer.server() == rejected.from() && rejected.prevLogIndex() <= peer.matchIndex())
-                    .forEach(peer -> count(rejected, peer.matchIndex(), now));
+            for (var peer : raft.progress()) {
+                if (peer.server() == rejected.from() && rejected.prevLogIndex() <= peer.matchIndex()) {
+                    return !count(rejected, peer.matchIndex(), now).isReported();
+                }
+            }
         } else if (message instanceof Accepted && !runs.isEmpty() && runs.remove(message.from()) != null) {
             metrics.lostEntries(message.from(), 0);
         }
+        return true;
     }
 
-    private void count(Rejected rejected, long matchIndex, long now) {
+    private Run count(Rejected rejected, long matchIndex, long now) {
         Run run = runs.get(rejected.from());
         if (run == null || run.term() != rejected.term()) {
             run = new Run(
-                    rejected.term(), 0, now + raft.config().electionTimeout().toNanos());
+                    rejected.term(), 0, now + raft.config().electionTimeout().toNanos(), false);
         }
         long rejections = run.rejections() + 1;
         boolean isDue = rejections >= REJECTIONS && now >= run.reportAt();
-        runs.put(rejected.from(), new Run(run.term(), rejections, isDue ? now + REMINDER_NANOS : run.reportAt()));
+        run = new Run(run.term(), rejections, isDue ? now + REMINDER_NANOS : run.reportAt(), isDue || run.isReported());
+        runs.put(rejected.from(), run);
         if (isDue) {
             // The hint may name an entry of an older term, so at least the rejected one is lost.
             metrics.lostEntries(
@@ -71,5 +77,6 @@ final class LostEntries {
                     matchIndex,
                     rejected.hint().index());
         }
+        return run;
     }
 }

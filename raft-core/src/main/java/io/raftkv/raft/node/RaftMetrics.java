@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -194,6 +195,10 @@ final class RaftMetrics {
         } else {
             lostEntries.put(peer, entries);
         }
+    }
+
+    Set<Long> peersWithLostEntries() {
+        return Set.copyOf(lostEntries.keySet());
     }
 
     void leaderChanged() {

@@ -10,6 +10,7 @@ import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -274,6 +275,14 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public long entriesBehind() {
         return consensus.entriesBehind();
+    }
+
+    /**
+     * The servers that have acknowledged entries to this node as their leader, have lost them, and have accepted none
+     * since. Replace them: their data is an older copy, or their disk ignores fsync.
+     */
+    public Set<Long> peersWithLostEntries() {
+        return metrics.peersWithLostEntries();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.core.AppendEntriesResponse.Accepted;
 import io.raftkv.raft.core.AppendEntriesResponse.Rejected;
 import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Simulation;
 import io.raftkv.raft.sim.Trace;
@@ -47,6 +48,20 @@ class LostEntriesTest {
 
         simulation.runFor(Duration.ofMinutes(1));
         assertThat(log.lines(WARNING)).hasSize(2);
+    }
+
+    @Test
+    void noChangeOfMembersReliesOnAFollowerThatHasLostEntries() {
+        cluster.disk(follower).lieAboutForce();
+        writeAndRestartTheFollower();
+
+        var removal = cluster.node(leader)
+                .changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(6 - leader - follower)));
+        simulation.runFor(Duration.ofSeconds(10));
+
+        assertThat(removal).isCompletedExceptionally();
+        assertThat(cluster.node(leader).status().configuration().isJoint()).isFalse();
+        write();
     }
 
     @Test

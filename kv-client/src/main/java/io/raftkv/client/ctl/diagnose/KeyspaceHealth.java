@@ -30,6 +30,7 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
                         "has lost its majority and serves no client",
                         "start the machines that " + status
                                 + " names. If its replicas there are lost for good, run 'kvctl keyspace recover " + name
+                                + "', or if none is left, 'kvctl keyspace restore " + name + " FILE --replace " + name
                                 + "'");
             case "degraded" ->
                 report(
@@ -54,7 +55,8 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.NO_LEADER,
                     name,
                     "has no leader",
-                    "check that its machines run and reach each other; their logs name the keyspace");
+                    "check that its machines run and reach each other; their logs name the keyspace, and 'kvctl keyspace status "
+                            + name + "' says what it waits for");
         }
     }
 
