@@ -158,6 +158,22 @@ tests:
           - { labels: '{alertname="RaftKvSlowDisk"}', value: 1 }
           - { labels: '{alertname="RaftKvMemberLags"}', value: 1 }
 
+  - name: lost entries are reported even if no scrape has seen the gauge
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x30 }
+      - { series: 'raft_peer_lost_entries{job="raft-kv", instance="a", peer="b"}', values: 0x30 }
+      - { series: 'raft_lost_entries_reports_total{job="raft-kv", instance="a"}', values: 0x10 1x19 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="RaftKvMemberLostEntries"}', value: 1 }
+
   - name: lost entries are reported even after an election has hidden them
     interval: 1m
     input_series:

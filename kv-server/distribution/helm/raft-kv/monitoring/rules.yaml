@@ -108,6 +108,13 @@ groups:
         expr: max by (namespace, job, peer) (max_over_time(raft_peer_lost_entries{job=~".*raft-kv.*"}[1h])) > 0
         labels: { severity: critical }
         annotations: { summary: "Member {{ $labels.peer }} (see kvctl member list) has lost acknowledged entries. Rebuild it." }
+      # An election can end the gauge before it is scraped.
+      - alert: RaftKvMemberLostEntries
+        expr: >-
+          increase(raft_lost_entries_reports_total{job=~".*raft-kv.*"}[1h]) > 0
+          unless on (namespace, job) max_over_time(raft_peer_lost_entries{job=~".*raft-kv.*"}[1h]) > 0
+        labels: { severity: critical }
+        annotations: { summary: "A member has lost acknowledged entries. The log of {{ $labels.instance }} names it. Rebuild it." }
       - alert: RaftKvUnstable
         expr: max by (namespace, job) (increase(raft_leaders_seen_total{job=~".*raft-kv.*"}[15m])) > 4.5
         labels: { severity: warning }

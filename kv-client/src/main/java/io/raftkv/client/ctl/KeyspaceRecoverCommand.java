@@ -133,7 +133,8 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
                 .filter(each -> each.log().lastIndex() > 0)
                 .max(Comparator.comparingLong(each -> each.log().appliedIndex()))
                 .orElseThrow(() -> new LostException("no running replica of " + name
-                        + " has data. Restore it with 'kvctl keyspace restore --replace';"
+                        + " has data. Restore it with 'kvctl keyspace restore " + name + " FILE --replace " + name
+                        + "';"
                         + " 'kvutl recover --save' reads the disk of a machine that cannot start"));
         long committed = furthest.log().appliedIndex();
         // If a snapshot has replaced the committed entry, the next one proves as much (P 5.3). Without either, no other

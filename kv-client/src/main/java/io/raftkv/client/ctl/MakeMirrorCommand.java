@@ -3,6 +3,7 @@ package io.raftkv.client.ctl;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
+import io.raftkv.client.HistoryCompactedException;
 import io.raftkv.client.HistoryReplacedException;
 import io.raftkv.client.KvException;
 import io.raftkv.client.RequestRefusedException;
@@ -115,7 +116,9 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
             try {
                 copy(mirror);
             } catch (RequestRefusedException refused) {
-                sayHowToResume(mirror);
+                if (!(refused instanceof HistoryReplacedException || refused instanceof HistoryCompactedException)) {
+                    sayHowToResume(mirror);
+                }
                 throw refused;
             } finally {
                 atExit.cancel();
@@ -178,7 +181,7 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
             try {
                 mirror.probeSource();
             } catch (KvException silent) {
-                warn("waiting for the source: " + silent.getMessage());
+                warn("cannot read from the source: " + silent.getMessage());
             }
         }
     }

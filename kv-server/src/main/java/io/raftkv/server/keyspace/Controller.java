@@ -154,6 +154,9 @@ final class Controller implements LoopBody {
     private Health healthOf(PeerProgress peer, long now) {
         Health known = seen.machine(peer.server()).health();
         long replaceAfter = settings.replaceAfter().toNanos();
+        if (first.node().peersWithLostEntries().contains(peer.server())) {
+            return Health.UP; // it counts as down in the first keyspace, but its other replicas may serve
+        }
         if (now - peer.lastContactNanos() < Math.min(SILENT_NANOS, replaceAfter)) {
             return peer.matchIndex() > 0 ? Health.UP : known; // a new leader has not heard from it yet
         }

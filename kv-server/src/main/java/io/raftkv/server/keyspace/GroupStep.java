@@ -59,11 +59,16 @@ sealed interface GroupStep {
                         : Optional.empty());
     }
 
-    /** One that the majority needs is kept. Its leader steps down instead, and it catches up in the next term. */
+    /**
+     * One that the majority needs is kept. Its leader steps down instead, and it catches up in the next term. That the others
+     * also run is proven by the read that precedes each step.
+     */
     private static Optional<GroupStep> giveUp(Keyspace keyspace, Configuration members, Set<Long> withLostEntries) {
+        if (!members.isMajority(other -> !withLostEntries.contains(other))) {
+            return Optional.empty();
+        }
         return keyspace.replicas().stream()
                 .filter(replica -> withLostEntries.contains(replica.server()) && !replica.isLost())
-                .filter(replica -> members.isMajority(other -> !withLostEntries.contains(other)))
                 .findFirst()
                 .map(replica -> new Report(Changes.lost(keyspace.group(), replica.server(), Assignment.LOST_ENTRIES)));
     }

@@ -312,7 +312,7 @@ public final class KeyspaceAdmin {
                 request.getReplace() != RestoreKeyspaceRequest.Replace.ANY && old != null && layout.hasMajority(old),
                 "keyspace " + name + " "
                         + (old != null && layout.reliesOnLeavingReplica(old)
-                                ? Planner.MAY_BE_STUCK
+                                ? Planner.mayBeStuck(name)
                                 : "has a majority, so it needs no recovery"));
         if (old == null && layout.catalog().named(name) != null) {
             throw new CatalogException(

@@ -90,7 +90,10 @@ final class LocalReplica {
      */
     void provide(Keyspace keyspace, Assignment assignment, boolean isCurrent, long now) {
         if (assignment.trouble().equals(Assignment.LOST_ENTRIES)) {
-            stop(); // it could vote for a leader that lacks these entries
+            // It could vote for a leader that lacks these entries. If this machine's catalog is stuck, too, the replica
+            // runs
+            // on, but its group removes it.
+            stop();
             suffer(keyspace, Assignment.LOST_ENTRIES, now);
             return;
         }

@@ -24,11 +24,6 @@ final class Planner {
     /** How many replicas may be copied at a time. Moves that repair nothing can use only half of that. */
     static final int COPIES_AT_ONCE = 4;
 
-    /** Follows the name of a keyspace that {@link Layout#reliesOnLeavingReplica relies on a leaving replica}. */
-    static final String MAY_BE_STUCK =
-            "has a majority only with a replica that is leaving. If it has no leader and the others"
-                    + " are lost for good, save it with kvctl --keyspace NAME snapshot save, and use keyspace restore --replace";
-
     private static final String NO_PLACE =
             "no other machine can take it; add one that is in another failure domain, or start or undrain one";
 
@@ -124,7 +119,7 @@ final class Planner {
             return;
         }
         if (layout.reliesOnLeavingReplica(keyspace)) {
-            explain(keyspace, MAY_BE_STUCK);
+            explain(keyspace, mayBeStuck(keyspace.name()));
         }
         if (keyspace.staying().size() > keyspace.wantedReplicas()) {
             shrink(keyspace);
@@ -147,6 +142,13 @@ final class Planner {
                     "it has only " + keyspace.staying().size() + " of " + keyspace.wantedReplicas(),
                     copiesAtOnce);
         }
+    }
+
+    /** Follows the name of a keyspace that {@link Layout#reliesOnLeavingReplica relies on a leaving replica}. */
+    static String mayBeStuck(String name) {
+        return "has a majority only with a replica that is leaving. If it has no leader and the others are lost for good, run"
+                + " 'kvctl --keyspace " + name + " snapshot save FILE', then 'kvctl keyspace restore " + name
+                + " FILE --replace " + name + "'";
     }
 
     /**

@@ -331,6 +331,31 @@ class ControlPlaneTest {
         assertThat(machines.write("a")).isEqualTo(3);
     }
 
+    @Test
+    void machineThatHasLostEntriesOfTheFirstKeyspaceIsUpAsLongAsItAnswers() {
+        var machines = new Machines(1, 3);
+        machines.add("a", 3);
+        machines.runFor(10);
+        long leader = machines.cluster.leaders().getFirst();
+        long stale = leader % 3 + 1;
+        machines.site(stale).flushes = false;
+        machines.cluster.disk(stale).lieAboutForce();
+        machines.admin(admin -> admin.set(SetKeyspaceRequest.newBuilder()
+                .setName("a")
+                .setQuotaBytes(1 << 30)
+                .build()));
+        machines.simulation.runFor(Duration.ofMillis(100));
+        machines.cluster.crash(stale);
+        machines.restart(stale);
+
+        machines.runFor(30);
+        assertThat(machines.cluster.node(leader).peersWithLostEntries()).containsExactly(stale);
+        assertThat(machines.catalog().machine(stale).isUp()).isTrue();
+
+        machines.cluster.crash(stale);
+        machines.until(() -> !machines.catalog().machine(stale).isUp());
+    }
+
     /** Adds the keyspace {@code a} with two writes. A follower loses the second, and no entry of the first keyspace. */
     private static Assignment rollBackAFollower(Machines machines, int replicas) {
         machines.add("a", replicas);

@@ -58,12 +58,12 @@ class PlannerTest {
         long group = cluster.catalog.named("a").group();
         cluster.apply(Changes.configure(group, 2, null, null));
         cluster.plan().steps().forEach(cluster::apply);
-        assertThat(cluster.notes()).noneMatch(note -> note.contains("restore --replace"));
+        assertThat(cluster.notes()).noneMatch(note -> note.contains("restore a FILE --replace a"));
 
         cluster.apply(Changes.lost(
                 group, cluster.catalog.named("a").staying().getFirst().server(), "it is gone"));
 
-        assertThat(cluster.notes()).anyMatch(note -> note.contains("restore --replace"));
+        assertThat(cluster.notes()).anyMatch(note -> note.contains("restore a FILE --replace a"));
     }
 
     @Test

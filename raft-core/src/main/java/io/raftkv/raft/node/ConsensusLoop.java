@@ -10,6 +10,7 @@ import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.storage.RaftStorage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -205,9 +206,12 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         return space.shortage();
     }
 
-    /** See {@link RaftNode#entriesBehind()}. */
     long entriesBehind() {
         return lag.entries(applier.appliedIndex(), environment.nanoTime());
+    }
+
+    Set<Long> peersWithLostEntries() {
+        return lostEntries.peers(status, environment.nanoTime());
     }
 
     /** See {@link RaftNode#diskNanos()}. */

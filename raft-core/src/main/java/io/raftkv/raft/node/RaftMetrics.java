@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -43,6 +42,7 @@ final class RaftMetrics {
     private final Counter snapshotsGivenUp;
     private final Counter snapshotBytesSent;
     private final Counter snapshotsInstalled;
+    private final Counter lossesReported;
 
     /** False if another running node has registered them, because a registry keeps the first gauge of each name. */
     private final boolean ownsGauges;
@@ -81,6 +81,8 @@ final class RaftMetrics {
         this.snapshotBytesSent =
                 counter("raft.snapshots.sent.bytes", "Bytes of snapshots that other servers have acknowledged");
         this.snapshotsInstalled = counter("raft.snapshots.installed", "Snapshots that replaced this server's state");
+        this.lossesReported =
+                counter("raft.lost.entries.reports", "How often this server logged that a member has lost entries");
     }
 
     private Counter counter(String name, String description) {
@@ -194,11 +196,8 @@ final class RaftMetrics {
             lostEntries.remove(peer);
         } else {
             lostEntries.put(peer, entries);
+            lossesReported.increment();
         }
-    }
-
-    Set<Long> peersWithLostEntries() {
-        return Set.copyOf(lostEntries.keySet());
     }
 
     void leaderChanged() {

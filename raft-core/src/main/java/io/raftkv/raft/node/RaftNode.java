@@ -278,11 +278,11 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * The servers that have acknowledged entries to this node as their leader, have lost them, and have accepted none
-     * since. Replace them: their data is an older copy, or their disk ignores fsync.
+     * The followers that answer this leader, but lack entries that they have acknowledged in its term; empty on other
+     * servers. They count as down. Replace them: their data is an older copy, or their disk ignores fsync.
      */
     public Set<Long> peersWithLostEntries() {
-        return metrics.peersWithLostEntries();
+        return consensus.peersWithLostEntries();
     }
 
     /**

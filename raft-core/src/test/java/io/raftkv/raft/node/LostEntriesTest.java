@@ -65,6 +65,26 @@ class LostEntriesTest {
     }
 
     @Test
+    void followerIsListedOnlyWhileItAnswersThisLeaderInThisTerm() {
+        cluster.disk(follower).lieAboutForce();
+        writeAndRestartTheFollower();
+        assertThat(cluster.node(leader).peersWithLostEntries()).containsExactly(follower);
+
+        cluster.network().unplug(follower);
+        simulation.runFor(Duration.ofSeconds(3));
+        assertThat(cluster.node(leader).peersWithLostEntries()).isEmpty();
+
+        cluster.network().plugIn(follower);
+        simulation.runFor(Duration.ofSeconds(3));
+        assertThat(cluster.node(leader).peersWithLostEntries()).containsExactly(follower);
+
+        var unused = cluster.node(leader).transferLeadership(6 - leader - follower);
+        simulation.runFor(Duration.ofSeconds(3));
+        assertThat(cluster.ids())
+                .allMatch(id -> cluster.node(id).peersWithLostEntries().isEmpty());
+    }
+
+    @Test
     void followerThatHasOnlyMissedEntriesIsNotReported() {
         writeAndRestartTheFollower();
 
@@ -100,6 +120,7 @@ class LostEntriesTest {
 
         lost.hear(accepted, 20 * SECOND);
         assertThat(gauge.value()).isZero();
+        assertThat(registry.get("raft.lost.entries.reports").counter().count()).isOne();
     }
 
     private void writeAndRestartTheFollower() {
