@@ -68,12 +68,6 @@ class ConfigurationTest {
     }
 
     @Test
-    void majorityIsFoundHoweverFarTheServersAreApart() {
-        assertThat(Configuration.of(1L, 2L, 3L).reachedByMajority(server -> (server % 3) << 32))
-                .isEqualTo(1L << 32);
-    }
-
-    @Test
     void nobodyHasNoMajority() {
         assertThatThrownBy(() -> Configuration.NONE.isMajority(server -> true))
                 .isInstanceOf(Invariants.InvariantViolation.class);

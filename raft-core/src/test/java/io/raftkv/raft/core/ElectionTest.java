@@ -133,6 +133,17 @@ class ElectionTest {
                 .containsExactly(new PreVoteResponse(1, 3, 1, false));
     }
 
+    /** Otherwise the only server that can win may never stand. */
+    @Test
+    void preVoteIsGrantedToAShorterLogOfALaterTerm() { // D 9.6, P 5.4.1
+        Solo voter = Solo.follower(1, 1, 1);
+        voter.pass(Solo.ELECTION_TIMEOUT);
+        assertThat(sent(voter.receive(new PreVote(3, 1, 2, new LogPosition(2, 2)))))
+                .filteredOn(PreVoteResponse.class::isInstance)
+                .map(response -> ((PreVoteResponse) response).voteGranted())
+                .containsExactly(true);
+    }
+
     @Test
     void preVoteDoesNotUseUpTheVote() { // D 9.6
         Solo voter = Solo.follower();

@@ -38,6 +38,20 @@ class ForwardingTest {
                 .isEqualTo(2);
     }
 
+    @Safety
+    @Test
+    void copyOfAnOldProposalDoesNotMakeALaterOneNewAgain() { // D 6.2
+        assertThat(acceptedOf(forwarded(2, 8), forwarded(2, 9), forwarded(2, 8), forwarded(2, 9)))
+                .isEqualTo(2);
+    }
+
+    @Safety
+    @Test
+    void copyOfAForwardedProposalIsRecognizedAfterItsFollowerHasRestarted() { // D 6.2
+        assertThat(acceptedOf(forwarded(2, 8), forwarded(2, (1L << Proposal.RUN_BITS) + 1), forwarded(2, 8)))
+                .isEqualTo(2);
+    }
+
     @Test
     void eachFollowerHasItsOwnNumbers() { // D 6.2
         assertThat(acceptedOf(forwarded(2, 9), forwarded(3, 9))).isEqualTo(2);

@@ -47,6 +47,21 @@ class LeaseReadTest {
     }
 
     @Test
+    void readIsServedByItsOwnRoundThoughLaterOnesHaveBegun() { // D 6.4
+        Solo leader = Solo.leader(3, config -> config.withReadPolicy(new ReadPolicy.Lease(0.1)));
+        leader.commitAll();
+        long round = Solo.sent(leader.give(new Input.ReadRequested(7))).stream()
+                .filter(AppendEntries.class::isInstance)
+                .mapToLong(request -> ((AppendEntries) request).round())
+                .max()
+                .orElse(0);
+        leader.pass(HEARTBEAT);
+        assertThat(leader.receive(new AppendEntriesResponse.Accepted(2, 1, 1, round, 1))
+                        .grantedReads())
+                .containsExactly(new Effects.GrantedRead(7, 1));
+    }
+
+    @Test
     void heartbeatsRenewTheLease() {
         var cluster = withLease();
         cluster.run(Duration.ofSeconds(10));

@@ -2,6 +2,7 @@ package io.raftkv.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -181,6 +182,51 @@ class ReadIndexTest {
         leader.commitAll();
         leader.change(new MembershipChange.Step.AddLearner(4, ""));
         assertAsksForConfirmation(leader.receive(new ForwardedRead(4, 1, 1, 7)));
+    }
+
+    @Safety
+    @Test
+    void learnersDoNotCountInARound() { // D 6.4
+        Solo leader = Solo.leader();
+        for (long learner : List.of(4L, 5L)) {
+            leader.commitAll();
+            leader.change(new MembershipChange.Step.AddLearner(learner, ""));
+        }
+        leader.commitAll();
+        assertThat(readConfirmedBy(leader, 4, 5)).isEmpty();
+    }
+
+    @Safety
+    @Test
+    void roundNeedsBothMajoritiesOfAJointConfiguration() { // D 6.4, P 6
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        var steps = List.<MembershipChange.Step>of(
+                new MembershipChange.Step.Remove(2),
+                new MembershipChange.Step.Remove(3),
+                new MembershipChange.Step.AddVoter(4, ""),
+                new MembershipChange.Step.AddVoter(5, ""));
+        leader.give(
+                new Input.MembershipChangeRequested(1, new MembershipChange(steps, MembershipChange.Safety.FORCED)));
+        assertThat(readConfirmedBy(leader, 4, 5)).isEmpty();
+    }
+
+    /** The reads that a leader serves when these servers have confirmed its first round, but have no new entries. */
+    private static List<Effects.GrantedRead> readConfirmedBy(Solo leader, long... servers) {
+        var served = new ArrayList<>(leader.give(new Input.ReadRequested(7)).grantedReads());
+        for (long server : servers) {
+            served.addAll(leader.receive(new AppendEntriesResponse.Accepted(server, 1, 1, 1, 0))
+                    .grantedReads());
+        }
+        return served;
+    }
+
+    @Test
+    void leaderServesReadsAfterItHasCompactedAllThatIsCommitted() { // D 6.4
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        leader.compact(1);
+        assertThat(readConfirmedBy(leader, 2)).containsExactly(new Effects.GrantedRead(7, 1));
     }
 
     @Safety

@@ -133,6 +133,29 @@ class ReplicationTest {
 
     @Safety
     @Test
+    void majorityIsMoreThanHalfOfAnyNumberOfVotersHoweverFarTheyAreApart() { // P 5.3
+        for (long size = 1; size <= 9; size++) {
+            var voters =
+                    Configuration.of(LongStream.rangeClosed(1, size).boxed().toList());
+            assertThat(voters.reachedByMajority(server -> (voters.voters().size() + 1 - server) << 32) >> 32)
+                    .as("what a majority of %d voters has, if they have 1, 2, 3 and so on", size)
+                    .isLessThanOrEqualTo((size + 1) / 2);
+        }
+    }
+
+    @Test
+    void majorityIsNoMoreThanIsNeeded() { // P 5.3
+        for (long size = 1; size <= 9; size++) {
+            var voters =
+                    Configuration.of(LongStream.rangeClosed(1, size).boxed().toList());
+            assertThat(voters.reachedByMajority(server -> server))
+                    .as("what a majority of %d voters has, if they have 1, 2, 3 and so on", size)
+                    .isGreaterThanOrEqualTo((size + 1) / 2);
+        }
+    }
+
+    @Safety
+    @Test
     void halfOfTheServersIsNotAMajority() { // P 5.3
         var cluster = Cluster.of(4);
         cluster.elect(1);
@@ -236,8 +259,14 @@ class ReplicationTest {
     void followerCommitsTheEntriesOfTheRequestAndNotThoseThatTheyReplace() { // P Figure 2, AppendEntries 5.
         var raft = follower(1, 1);
         step(raft, new AppendEntries(2, 1, 2, new LogPosition(1, 1), List.of(entry(2, 2), entry(3, 2)), 3, 0));
-        assertThat(raft.log().commitIndex()).isEqualTo(3);
         assertThat(raft.log().termAt(2)).isEqualTo(2);
+    }
+
+    @Test
+    void followerCommitsNewEntriesAtOnceIfTheLeaderHas() { // P Figure 2, AppendEntries 5.
+        var raft = follower(1, 1);
+        step(raft, new AppendEntries(2, 1, 2, new LogPosition(1, 1), List.of(entry(2, 2), entry(3, 2)), 3, 0));
+        assertThat(raft.log().commitIndex()).isEqualTo(3);
     }
 
     @Safety

@@ -327,6 +327,17 @@ class SnapshotTest {
         assertThat(effects.writes()).isEmpty();
     }
 
+    @Safety
+    @Test
+    void answerToASnapshotAcknowledgesNoEntryThatTheLeaderMayLack() { // P Figure 13
+        var effects = Solo.follower(1, 1, 1, 1, 1).receive(install(2, 3, 1));
+        assertThat(Solo.sent(effects))
+                .filteredOn(AppendEntriesResponse.Accepted.class::isInstance)
+                .allMatch(
+                        answer -> ((AppendEntriesResponse.Accepted) answer).matchIndex() <= 3,
+                        "acknowledges at most 3");
+    }
+
     @Test
     void snapshotOfWhatIsKnownToBeCommittedChangesNothing() { // 5.
         var solo = Solo.follower(1, 1, 1);

@@ -66,6 +66,16 @@ class TermTest {
                 .isEqualTo(deadline);
     }
 
+    /** The entries that it acknowledges may have been replaced since, here and there. */
+    @Safety
+    @Test
+    void acknowledgementOfAnEarlierTermCommitsNothing() { // P 5.1
+        Solo leader = Solo.leader(1);
+        leader.acknowledge(1, 2);
+        leader.receive(new AppendEntriesResponse.Accepted(2, 1, 1, 0, 2));
+        assertThat(leader.raft().log().commitIndex()).isZero();
+    }
+
     @Safety
     @Test
     void entriesOfAnEarlierTermAreNotStored() { // P Figure 2, AppendEntries 1.

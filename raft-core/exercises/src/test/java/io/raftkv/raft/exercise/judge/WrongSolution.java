@@ -304,6 +304,13 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "!confirming.isEmpty()"),
             of(
                     "reads",
+                    "counts learners in a round",
+                    "ReadRounds.confirm",
+                    "a majority has confirmed",
+                    "long confirmedRound = raft.configuration()",
+                    "long confirmedRound = Configuration.of(raft.configuration().members())"),
+            of(
+                    "reads",
                     "leaves reads unanswered when the leader steps down",
                     "ReadRounds.refuseAll",
                     "refuses all reads",
