@@ -48,7 +48,10 @@ public final class Causes {
         paths.removeAll(Fields.differing(original, Fields.of(originals.get(), Fields.Order.IGNORED)));
         return wasUsed
                 ? line("load keeps a part of the former state: ", quoted(paths), "; let it replace everything")
-                : line("a field missing in the snapshot: ", quoted(paths), "; write it in save, and read it in load");
+                : line(
+                        "a field missing in the snapshot: ",
+                        quoted(paths),
+                        "; write it in save, and read it in load. If they do, see whether a query changes it");
     }
 
     /**

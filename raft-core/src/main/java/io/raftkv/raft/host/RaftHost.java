@@ -36,7 +36,8 @@ import java.util.random.RandomGenerator;
  * <p>In the configuration of a group, the address of each server is {@link #addressOf the address of its host}.
  *
  * <p>Any thread may call any method, but only one at a time for the same group. Methods that use the disk block, and
- * throw {@link StorageException} if it fails.
+ * throw {@link StorageException} if it fails. After {@link #close}, those that could write throw {@link IllegalStateException},
+ * because the directory may belong to another host by then.
  */
 public final class RaftHost implements AutoCloseable {
 
@@ -131,6 +132,8 @@ public final class RaftHost implements AutoCloseable {
      *
      * <p>The caller must know that this replica has never run. One that has lost its data would have forgotten its votes
      * and entries (known bug wiped-voter); replace it by a replica with a new id.
+     *
+     * @throws IllegalArgumentException if its group is {@linkplain SharedTransport#ownGroup that of the transport}
      */
     public void create(Replica replica) {
         create(replica, SnapshotMetadata.NONE);
@@ -138,6 +141,11 @@ public final class RaftHost implements AutoCloseable {
 
     /** Like {@link #create(Replica)}, for a group whose state machine begins with everything up to {@code start}. */
     public void create(Replica replica, SnapshotMetadata start) {
+        requireOpen();
+        if (replica.group() == shared.transport().ownGroup()) {
+            throw new IllegalArgumentException("cannot create replica " + replica
+                    + ": its group has the id of the transport's own group; choose another id");
+        }
         using(directories.disk(), () -> {
             directories.create(replica, start);
             return replica;
@@ -151,6 +159,7 @@ public final class RaftHost implements AutoCloseable {
      * @throws IllegalStateException if the replica was not {@linkplain #create created}, or a replica of its group runs
      */
     public Environment environmentOf(Replica replica) {
+        requireOpen();
         if (!has(replica) || handles.containsKey(replica.group())) {
             throw new IllegalStateException("cannot start replica " + replica + ": "
                     + (has(replica) ? "a replica of its group runs on this host" : "it was not created on this host"));
@@ -167,6 +176,7 @@ public final class RaftHost implements AutoCloseable {
      * @throws IllegalStateException if its node has not been closed
      */
     public void delete(Replica replica) {
+        requireOpen();
         ReplicaHandle handle = handles.get(replica.group());
         if (handle != null && handle.replica().equals(replica)) {
             throw new IllegalStateException(
@@ -184,6 +194,12 @@ public final class RaftHost implements AutoCloseable {
      */
     public CompletionStage<Void> failure() {
         return failure;
+    }
+
+    private void requireOpen() {
+        if (closed.get()) {
+            throw new IllegalStateException("the host of " + directories.disk().describe() + " is closed");
+        }
     }
 
     private void fail(Throwable cause) {

@@ -156,7 +156,11 @@ public final class GrpcTransport implements SharedTransport {
         }
     }
 
-    /** {@inheritDoc} The ids of the other groups must differ from {@link GrpcTransportConfig#groupId}. */
+    @Override
+    public long ownGroup() {
+        return config.groupId();
+    }
+
     @Override
     public void onFreight(Consumer<Freight> receiver) {
         freightReceiver = receiver;

@@ -23,6 +23,11 @@ public interface SharedTransport extends Transport {
      */
     default void beforeOwnMessage(Runnable listener) {}
 
+    /** The id of the transport's own group, which no other group can have; 0 if it needs none. */
+    default long ownGroup() {
+        return 0;
+    }
+
     /** Sends freight, with the guarantees of {@link Transport#send(io.raftkv.raft.core.Message)}. */
     void carry(Freight freight);
 }

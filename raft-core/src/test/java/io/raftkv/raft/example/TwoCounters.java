@@ -31,10 +31,10 @@ record TwoCounters(GrpcTransport transport, RaftHost host, RaftNode<Long> apples
                 GrpcTransportConfig.of(CLUSTER, GROUP_OF_HOSTS, id, List.of(listen), Map.of()),
                 new SimpleMeterRegistry());
         transport.setPeers(hosts);
-        transport.start();
         var disk = NioDisk.open(directory);
         var shared = new SystemEnvironment("host-" + id, disk, transport).withSharedThreads();
         var host = RaftHost.open(HostConfig.of(CLUSTER, id), shared, disk);
+        transport.start();
 
         var members = new TreeMap<Long, String>(); // here each server has the id of its host
         hosts.keySet().forEach(each -> members.put(each, RaftHost.addressOf(each)));
