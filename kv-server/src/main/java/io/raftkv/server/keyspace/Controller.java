@@ -48,6 +48,9 @@ final class Controller implements LoopBody {
     private final Loop loop;
     private final Attempts attempts;
 
+    /** By machine. One with lost entries counts as down in the first keyspace, but its other replicas may serve. */
+    private final Map<Long, Long> heardWithLostEntries = new HashMap<>();
+
     /** When each group becomes calm, in nanoseconds; only for those that are not. */
     private final Map<Long, Long> calmAt = new HashMap<>();
 
@@ -155,12 +158,14 @@ final class Controller implements LoopBody {
         Health known = seen.machine(peer.server()).health();
         long replaceAfter = settings.replaceAfter().toNanos();
         if (first.node().peersWithLostEntries().contains(peer.server())) {
-            return Health.UP; // it counts as down in the first keyspace, but its other replicas may serve
+            heardWithLostEntries.put(peer.server(), now);
         }
-        if (now - peer.lastContactNanos() < Math.min(SILENT_NANOS, replaceAfter)) {
+        long heard =
+                Math.max(peer.lastContactNanos(), heardWithLostEntries.getOrDefault(peer.server(), Long.MIN_VALUE));
+        if (now - heard < Math.min(SILENT_NANOS, replaceAfter)) {
             return peer.matchIndex() > 0 ? Health.UP : known; // a new leader has not heard from it yet
         }
-        boolean isGone = known == Health.GONE || now - Math.max(peer.lastContactNanos(), watchingSince) >= replaceAfter;
+        boolean isGone = known == Health.GONE || now - Math.max(heard, watchingSince) >= replaceAfter;
         return isGone ? Health.GONE : Health.SILENT;
     }
 

@@ -90,9 +90,8 @@ final class LocalReplica {
      */
     void provide(Keyspace keyspace, Assignment assignment, boolean isCurrent, long now) {
         if (assignment.trouble().equals(Assignment.LOST_ENTRIES)) {
-            // It could vote for a leader that lacks these entries. If this machine's catalog is stuck, too, the replica
-            // runs
-            // on, but its group removes it.
+            // It could vote for a leader that lacks these entries. A machine whose catalog is stuck, too, never
+            // gets here, but the group removes its replica all the same.
             stop();
             suffer(keyspace, Assignment.LOST_ENTRIES, now);
             return;

@@ -12,6 +12,7 @@ import io.raftkv.client.proto.raftkv.RemoveKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.server.catalog.Assignment;
+import io.raftkv.server.catalog.Machine;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.mvcc.RequestChecker;
@@ -354,6 +355,7 @@ class ControlPlaneTest {
 
         machines.cluster.crash(stale);
         machines.until(() -> !machines.catalog().machine(stale).isUp());
+        assertThat(machines.catalog().machine(stale).health()).isEqualTo(Machine.Health.SILENT);
     }
 
     /** Adds the keyspace {@code a} with two writes. A follower loses the second, and no entry of the first keyspace. */

@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.random.RandomGenerator;
 
 /**
@@ -51,6 +53,9 @@ public final class RaftHost implements AutoCloseable {
     private final SplittableRandom seeds;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** Shared by creations and deletions, so that {@link #close} can wait for them. */
+    private final ReadWriteLock writers = new ReentrantReadWriteLock();
 
     private RaftHost(
             HostConfig config, Environment environment, SharedTransport transport, Disk disk, AutoCloseable lock)
@@ -141,12 +146,8 @@ public final class RaftHost implements AutoCloseable {
 
     /** Like {@link #create(Replica)}, for a group whose state machine begins with everything up to {@code start}. */
     public void create(Replica replica, SnapshotMetadata start) {
-        requireOpen();
-        if (replica.group() == shared.transport().ownGroup()) {
-            throw new IllegalArgumentException("cannot create replica " + replica
-                    + ": its group has the id of the transport's own group; choose another id");
-        }
-        using(directories.disk(), () -> {
+        requireUsable(replica);
+        write(() -> {
             directories.create(replica, start);
             return replica;
         });
@@ -154,12 +155,12 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * The environment for one start of a replica's node. Its disk is the replica's directory, in which the state machine
-     * may keep its files.
+     * may keep its files. It must not be used once this host is closed.
      *
      * @throws IllegalStateException if the replica was not {@linkplain #create created}, or a replica of its group runs
      */
     public Environment environmentOf(Replica replica) {
-        requireOpen();
+        requireUsable(replica);
         if (!has(replica) || handles.containsKey(replica.group())) {
             throw new IllegalStateException("cannot start replica " + replica + ": "
                     + (has(replica) ? "a replica of its group runs on this host" : "it was not created on this host"));
@@ -176,13 +177,12 @@ public final class RaftHost implements AutoCloseable {
      * @throws IllegalStateException if its node has not been closed
      */
     public void delete(Replica replica) {
-        requireOpen();
         ReplicaHandle handle = handles.get(replica.group());
         if (handle != null && handle.replica().equals(replica)) {
             throw new IllegalStateException(
                     "cannot delete replica " + replica + " while it runs; close its node first");
         }
-        using(directories.disk(), () -> {
+        write(() -> {
             directories.delete(replica);
             return replica;
         });
@@ -194,6 +194,24 @@ public final class RaftHost implements AutoCloseable {
      */
     public CompletionStage<Void> failure() {
         return failure;
+    }
+
+    private void requireUsable(Replica replica) {
+        requireOpen();
+        if (replica.group() == shared.transport().ownGroup()) {
+            throw new IllegalArgumentException("replica " + replica
+                    + " cannot run: its group has the id of the transport's own group; choose another id");
+        }
+    }
+
+    private void write(DiskWork<?> work) {
+        writers.readLock().lock();
+        try {
+            requireOpen();
+            using(directories.disk(), work);
+        } finally {
+            writers.readLock().unlock();
+        }
     }
 
     private void requireOpen() {
@@ -238,7 +256,12 @@ public final class RaftHost implements AutoCloseable {
         } catch (IOException e) {
             throw unusable(directories.disk(), e);
         } finally {
-            release(lock);
+            writers.writeLock().lock();
+            try {
+                release(lock);
+            } finally {
+                writers.writeLock().unlock();
+            }
         }
     }
 

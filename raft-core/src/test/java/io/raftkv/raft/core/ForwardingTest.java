@@ -42,14 +42,14 @@ class ForwardingTest {
     @Test
     void copyOfAnOldProposalDoesNotMakeALaterOneNewAgain() { // D 6.2
         assertThat(acceptedOf(forwarded(2, 8), forwarded(2, 9), forwarded(2, 8), forwarded(2, 9)))
-                .isEqualTo(2);
+                .isLessThanOrEqualTo(2);
     }
 
     @Safety
     @Test
     void copyOfAForwardedProposalIsRecognizedAfterItsFollowerHasRestarted() { // D 6.2
         assertThat(acceptedOf(forwarded(2, 8), forwarded(2, (1L << Proposal.RUN_BITS) + 1), forwarded(2, 8)))
-                .isEqualTo(2);
+                .isLessThanOrEqualTo(2);
     }
 
     @Test

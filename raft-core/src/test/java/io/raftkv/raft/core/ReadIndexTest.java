@@ -193,12 +193,19 @@ class ReadIndexTest {
             leader.change(new MembershipChange.Step.AddLearner(learner, ""));
         }
         leader.commitAll();
+        assertThat(leader.raft().configuration().learners()).containsExactly(4L, 5L);
         assertThat(readConfirmedBy(leader, 4, 5)).isEmpty();
     }
 
     @Safety
     @Test
     void roundNeedsBothMajoritiesOfAJointConfiguration() { // D 6.4, P 6
+        assertThat(readConfirmedBy(replacingBothFollowers(), 4, 5)).isEmpty();
+        assertThat(readConfirmedBy(replacingBothFollowers(), 2, 3)).isEmpty();
+    }
+
+    /** A leader in the joint configuration from 1, 2, 3 to 1, 4, 5. */
+    private static Solo replacingBothFollowers() {
         Solo leader = Solo.leader();
         leader.commitAll();
         var steps = List.<MembershipChange.Step>of(
@@ -208,7 +215,8 @@ class ReadIndexTest {
                 new MembershipChange.Step.AddVoter(5, ""));
         leader.give(
                 new Input.MembershipChangeRequested(1, new MembershipChange(steps, MembershipChange.Safety.FORCED)));
-        assertThat(readConfirmedBy(leader, 4, 5)).isEmpty();
+        assertThat(leader.raft().configuration().isJoint()).isTrue();
+        return leader;
     }
 
     /** The reads that a leader serves when these servers have confirmed its first round, but have no new entries. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -133,25 +135,47 @@ class ReplicationTest {
 
     @Safety
     @Test
-    void majorityIsMoreThanHalfOfAnyNumberOfVotersHoweverFarTheyAreApart() { // P 5.3
-        for (long size = 1; size <= 9; size++) {
-            var voters =
-                    Configuration.of(LongStream.rangeClosed(1, size).boxed().toList());
-            assertThat(voters.reachedByMajority(server -> (voters.voters().size() + 1 - server) << 32) >> 32)
-                    .as("what a majority of %d voters has, if they have 1, 2, 3 and so on", size)
-                    .isLessThanOrEqualTo((size + 1) / 2);
+    void majorityIsMoreThanHalfOfAnyNumberOfVoters() { // P 5.3
+        for (var values : progressOfVoters()) {
+            assertThat(reachedByMajority(values))
+                    .as("what a majority of %s has", values)
+                    .isLessThanOrEqualTo(median(values));
         }
     }
 
     @Test
     void majorityIsNoMoreThanIsNeeded() { // P 5.3
-        for (long size = 1; size <= 9; size++) {
-            var voters =
-                    Configuration.of(LongStream.rangeClosed(1, size).boxed().toList());
-            assertThat(voters.reachedByMajority(server -> server))
-                    .as("what a majority of %d voters has, if they have 1, 2, 3 and so on", size)
-                    .isGreaterThanOrEqualTo((size + 1) / 2);
+        for (var values : progressOfVoters()) {
+            assertThat(reachedByMajority(values))
+                    .as("what a majority of %s has", values)
+                    .isGreaterThanOrEqualTo(median(values));
         }
+    }
+
+    /** For one to nine voters, small numbers and those beyond an int, in every rotation of both orders. */
+    private static List<List<Long>> progressOfVoters() {
+        var all = new ArrayList<List<Long>>();
+        for (long unit : List.of(1L, 1L << 32)) {
+            var values = new ArrayList<Long>();
+            for (long size = 1; size <= 9; size++) {
+                values.add(size * unit);
+                for (int turn = 0; turn < size; turn++) {
+                    Collections.rotate(values, 1);
+                    all.add(List.copyOf(values));
+                    all.add(List.copyOf(values.reversed()));
+                }
+            }
+        }
+        return all;
+    }
+
+    private static long reachedByMajority(List<Long> values) {
+        return Configuration.of(LongStream.rangeClosed(1, values.size()).boxed().toList())
+                .reachedByMajority(server -> values.get((int) server - 1));
+    }
+
+    private static long median(List<Long> values) {
+        return values.stream().sorted().toList().get((values.size() - 1) / 2);
     }
 
     @Safety
@@ -195,6 +219,16 @@ class ReplicationTest {
     @Test
     void followerAcknowledgesNoFurtherThanAHeartbeatReaches() { // P 5.3
         var effects = step(follower(1, 1, 1), append(1, 1)); // the leader may have different entries from index 2 on
+        assertThat(sent(effects))
+                .filteredOn(AppendEntriesResponse.Accepted.class::isInstance)
+                .allMatch(
+                        answer -> ((AppendEntriesResponse.Accepted) answer).matchIndex() <= 1,
+                        "acknowledges at most 1");
+    }
+
+    @Test
+    void followerAcknowledgesThePreviousEntryOfAHeartbeat() { // P 5.3
+        var effects = step(follower(1, 1, 1), append(1, 1));
         assertThat(sent(effects)).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 2, 0, 1));
     }
 
@@ -256,7 +290,7 @@ class ReplicationTest {
 
     @Safety
     @Test
-    void followerCommitsTheEntriesOfTheRequestAndNotThoseThatTheyReplace() { // P Figure 2, AppendEntries 5.
+    void followerReplacesConflictingEntriesBeforeItCommitsTheirIndexes() { // P Figure 2, AppendEntries 5.
         var raft = follower(1, 1);
         step(raft, new AppendEntries(2, 1, 2, new LogPosition(1, 1), List.of(entry(2, 2), entry(3, 2)), 3, 0));
         assertThat(raft.log().termAt(2)).isEqualTo(2);
