@@ -11,7 +11,7 @@ final class ClusterEndpoints {
     @Option(names = "--cluster", description = "Address all members of the cluster, not only --endpoints.")
     private boolean cluster;
 
-    /** @throws LostException if a replica of a keyspace cannot be addressed, because leaving it out would pass for success */
+    /** @throws LostException if a member that has started cannot be addressed, because leaving it out would pass for success */
     List<Endpoint> of(Kvctl kvctl) {
         try (var client = kvctl.connect()) {
             if (!cluster) {
@@ -24,7 +24,12 @@ final class ClusterEndpoints {
             return lacksUrls
                     ? ofMachines(members, kvctl)
                     : members.stream()
-                            .flatMap(member -> member.endpoint().stream())
+                            .filter(member -> !member.clientUrls().isEmpty()) // it has not started yet
+                            .map(member -> member.endpoint()
+                                    .orElseThrow(
+                                            () -> new LostException("--cluster: cannot use the client URL of member "
+                                                    + Long.toHexString(member.id())
+                                                    + "; name the members in --endpoints instead")))
                             .toList();
         }
     }

@@ -262,16 +262,18 @@ public final class Kvctl {
     }
 
     /**
-     * The beginning of a command that reaches the same cluster and keyspace, without the password. A revision or an alarm
+     * The beginning of a command that reaches the same cluster and keyspace, without the password. A revision
      * means something else in any other.
      */
     String toSameStore() {
         var login = credentials();
+        // An empty flag must be repeated if it has overridden the variable.
+        boolean needsKeyspace = !keyspace.isEmpty() || System.getenv("RAFTKV_KEYSPACE") != null;
         return "kvctl"
                 + ShellWords.option(
                         "--endpoints",
                         endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(",")))
-                + (keyspace.isEmpty() ? "" : ShellWords.option("--keyspace", keyspace))
+                + (needsKeyspace ? ShellWords.option("--keyspace", keyspace) : "")
                 + tls.text()
                 + (login == null ? "" : ShellWords.option("--user", login.user()));
     }

@@ -96,6 +96,11 @@ final class ServerLog {
                     "has a certificate that expires soon",
                     "unless you have done so since, sign a new one and replace the files"),
             new Rule(
+                    Problem.TLS_FILES_UNUSABLE,
+                    "^fix the TLS files before ",
+                    "has TLS files that would fail at a restart",
+                    "unless you have done so since, replace the file that the line names"),
+            new Rule(
                     Problem.DISK_FULL,
                     "^refusing writes, except those that free space|No space left on device",
                     "has a full disk",

@@ -89,7 +89,7 @@ public final class CertificateExpiry {
         for (var own : certificates) {
             var problem = own.problem();
             if (!problem.equals(problems.put(own.port(), problem)) && !problem.isEmpty()) {
-                LOG.warn("mend the TLS files before this server or a peer restarts reason=\"{}\"", problem);
+                LOG.warn("fix the TLS files before this server or a peer restarts reason=\"{}\"", problem);
             }
         }
         return !certificates.isEmpty();

@@ -56,6 +56,13 @@ class ServerLogTest {
     }
 
     @Test
+    void unusableTlsFilesAreReported() {
+        var warning = line("WARN", "fix the TLS files before this server or a peer restarts");
+
+        assertThat(problems(STARTED, warning)).containsExactly(Problem.TLS_FILES_UNUSABLE);
+    }
+
+    @Test
     void aMemberThatWasRemovedIsNotMissed() {
         assertThat(problems(
                         STARTED,

@@ -85,7 +85,7 @@ record SpacePlan(Declaration declared, ManagedCluster cluster) {
                     steps.add(PlannedChange.upkeep("defragment " + name, () -> cluster.defragment(state)));
                 }
                 steps.add(PlannedChange.byHand("the alarm NOSPACE stays while " + name
-                        + " is over its quota; delete keys, keep" + " fewer revisions, or raise "
+                        + " is over its quota; delete keys, keep fewer revisions, or raise "
                         + (isFirstKeyspace() ? "--quota-backend-bytes" : "it with " + setQuota("SIZE"))));
             }
         }

@@ -42,7 +42,7 @@ record Certificates(ClusterFacts facts, Consumer<Finding> findings) {
                         Problem.TLS_FILES_UNUSABLE,
                         facts.name(server) + " has TLS files for its " + files.label("port")
                                 + " port that would fail at a restart",
-                        "within a minute, its log says which file and why; restart no member until that is mended"));
+                        "within a minute, its log says which file and why; restart no member until that is fixed"));
             }
         }
     }
