@@ -1,5 +1,6 @@
 package io.raftkv.server.lifecycle;
 
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.node.LoopBody;
 import io.raftkv.raft.node.Scheduler;
 import java.time.Duration;
@@ -57,9 +58,13 @@ public final class Lifecycle implements AutoCloseable {
         }
     }
 
-    /** Closes every part, even if closing another one fails. The second call has no effect. */
+    /** Closes every part, even if closing another one fails or the thread is interrupted. The second call has no effect. */
     @Override
     public synchronized void close() {
+        Uninterrupted.run(this::closeParts);
+    }
+
+    private void closeParts() {
         while (!parts.isEmpty()) {
             var part = parts.pop();
             try {

@@ -2,6 +2,7 @@ package io.raftkv.server.members;
 
 import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.common.EventLoops;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.proto.CandidateAnswer;
 import io.raftkv.server.proto.CandidateRequest;
@@ -9,7 +10,6 @@ import io.raftkv.server.proto.NewcomerRequest;
 import io.raftkv.server.proto.PeerDiscoveryGrpc;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Answers on the peer port while this server is looking for its place. The answer shows the other founders that this
@@ -20,9 +20,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class FounderCandidate extends PeerDiscoveryGrpc.PeerDiscoveryImplBase implements AutoCloseable {
 
-    private static final int STOP_SECONDS = 5;
-
     private final CandidateAnswer answer;
+    private final EventLoops threads = EventLoops.forPeers("raft-peer-port");
     private final List<Server> servers = new ArrayList<>();
 
     private FounderCandidate(CandidateAnswer answer) {
@@ -43,7 +42,7 @@ final class FounderCandidate extends PeerDiscoveryGrpc.PeerDiscoveryImplBase imp
     static FounderCandidate listen(PeerClient peers, List<Url> urls, CandidateAnswer answer) {
         var candidate = new FounderCandidate(answer);
         try {
-            urls.forEach(url -> candidate.servers.add(peers.listen(url, candidate)));
+            urls.forEach(url -> candidate.servers.add(peers.listen(url, candidate, candidate.threads)));
             return candidate;
         } catch (RuntimeException refused) {
             candidate.close();
@@ -57,16 +56,10 @@ final class FounderCandidate extends PeerDiscoveryGrpc.PeerDiscoveryImplBase imp
         observer.onCompleted();
     }
 
-    /** Returns when the ports are free. */
+    /** Returns when the ports are free, even if the thread is interrupted, which is how a start is cancelled. */
     @Override
     public void close() {
         servers.forEach(Server::shutdownNow);
-        try {
-            for (var server : servers) {
-                server.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        threads.close();
     }
 }

@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.raftkv.common.EventLoops;
 import io.raftkv.raft.transport.PeerChannels;
 import io.raftkv.raft.transport.PeerConnection;
 import io.raftkv.raft.transport.PeerSecurity;
@@ -277,8 +278,8 @@ public final class PeerClient {
     }
 
     /** Offers a service at a URL, secured like the requests of this client. The caller must shut it down. */
-    Server listen(Url url, BindableService service) {
-        return channels.listen(url.resolve("--listen-peer-urls"), service);
+    Server listen(Url url, BindableService service, EventLoops threads) {
+        return channels.listen(url.resolve("--listen-peer-urls"), service, threads);
     }
 
     private <Q, A> A ask(Url url, MethodDescriptor<Q, A> method, Q question, Duration patience)

@@ -36,6 +36,9 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
     /** How long the threads may take to close their sockets when they are stopped. */
     private static final long STOP_MILLIS = 500;
 
+    /** How long {@link #close} waits for a thread that is blocked, or gets no processor. */
+    private static final long STUCK_MILLIS = 5_000;
+
     private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
     private static final boolean HAS_TICKERS = Stream.of(EventExecutor.class.getMethods())
@@ -120,14 +123,17 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
         });
     }
 
-    /** Closes all sockets and stops the threads. Returns when they have stopped, or after a short timeout. */
+    /**
+     * Closes all sockets and stops the threads. Returns when they have stopped, and so when the ports are free, even if the
+     * caller is interrupted. Gives up on a thread after 5 s. Must not be called by these threads.
+     */
     public void close() {
         Stream.of(acceptors, workers).distinct().forEach(group -> group.forEach(EventLoops::closeSockets));
         var stopping = Stream.of(acceptors, workers)
                 .distinct()
                 .map(group -> group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS))
                 .toList();
-        stopping.forEach(stopped -> stopped.awaitUninterruptibly(2 * STOP_MILLIS));
+        stopping.forEach(stopped -> stopped.awaitUninterruptibly(STUCK_MILLIS));
     }
 
     /** If a thread is running tasks when it is told to stop, Netty leaves its sockets open, and may skip its shutdown hooks. */

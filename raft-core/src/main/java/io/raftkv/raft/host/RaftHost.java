@@ -1,5 +1,6 @@
 package io.raftkv.raft.host;
 
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.node.Environment;
 import io.raftkv.raft.node.Host;
@@ -245,9 +246,12 @@ public final class RaftHost implements AutoCloseable {
     /** Stops the heartbeats and the journal, and releases the directory. Close the nodes first. */
     @Override
     public void close() {
-        if (closed.getAndSet(true)) {
-            return;
+        if (!closed.getAndSet(true)) {
+            Uninterrupted.run(this::closeParts);
         }
+    }
+
+    private void closeParts() {
         shared.transport().onFreight(dropped -> {});
         shared.transport().beforeOwnMessage(() -> {});
         shared.heartbeats().loop().close();

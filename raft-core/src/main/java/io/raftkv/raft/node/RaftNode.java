@@ -1,6 +1,7 @@
 package io.raftkv.raft.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.MembershipChange;
@@ -363,10 +364,10 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (closing.getAndSet(true)) {
-            awaitClosed();
-            return;
-        }
+        Uninterrupted.run(closing.getAndSet(true) ? this::awaitClosed : this::closeParts);
+    }
+
+    private void closeParts() {
         try {
             environment.transport().close();
             consensus.close(stopped());

@@ -119,6 +119,19 @@ public final class PeerChannels {
      * @throws ListenException if this server cannot listen on the address
      */
     public Server listen(InetSocketAddress address, BindableService service) {
+        var threads = EventLoops.forPeers("raft-peer-port");
+        try {
+            var server = listen(address, service, threads);
+            threads.closeAfter(server);
+            return server;
+        } catch (RuntimeException refused) {
+            threads.close();
+            throw refused;
+        }
+    }
+
+    /** The same, on threads that the caller must close. The port is free as soon as they are closed. */
+    public Server listen(InetSocketAddress address, BindableService service, EventLoops threads) {
         var noTransport = ServerServiceDefinition.builder(RaftTransportGrpc.SERVICE_NAME)
                 .addMethod(SendMethod.RECEIVER, (call, headers) -> {
                     call.close(
@@ -129,16 +142,12 @@ public final class PeerChannels {
         var http2 = Http2.chosen();
         var services = List.of(service.bindService(), noTransport);
         var settings = TransportContext.connectionSettings(MAX_MESSAGE_BYTES);
-        var threads = EventLoops.forPeers("raft-peer-port");
         var server = newServer(http2, address, threads, settings, tls, services, (remote, reason) -> {});
         try {
-            server.start();
+            return server.start();
         } catch (IOException e) {
-            threads.close();
             throw new ListenException(address, e);
         }
-        threads.closeAfter(server);
-        return server;
     }
 
     /**

@@ -66,6 +66,20 @@ class RaftHostTest {
         }
     }
 
+    @Test
+    void interruptedThreadClosesAHostAndKeepsItsInterrupt() {
+        var host = open();
+
+        Thread.currentThread().interrupt();
+        try {
+            host.close();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+
+        open().close();
+    }
+
     private RaftHost open() {
         var disk = NioDisk.open(directory);
         return RaftHost.open(HostConfig.of(CLUSTER, 1), new SystemEnvironment("host", disk, transport), disk);

@@ -98,6 +98,21 @@ class WhereThreadsMeetTest {
         }
     }
 
+    @Test
+    void interruptedThreadClosesANodeAndKeepsItsInterrupt(@TempDir Path directory) {
+        RaftNode<Long> node = startAlone(directory);
+        node.propose(command()).exceptionally(failure -> 0L).join();
+
+        Thread.currentThread().interrupt();
+        try {
+            node.close();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+
+        startAlone(directory).close();
+    }
+
     private static synchronized void startOnce(Thread closer) {
         if (closer.getState() == Thread.State.NEW) {
             closer.start();
