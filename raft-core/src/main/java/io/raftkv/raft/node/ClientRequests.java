@@ -167,13 +167,13 @@ final class ClientRequests<R> {
     }
 
     /** Passes the core's answers on to the waiting requests. */
-    void carryOut(Effects effects, long now) {
+    void carryOut(Effects effects, long now, DiskSpace space) {
         transfer.refuse(effects.refusedTransfers());
         for (Effects.Refused refused : effects.refusals()) {
             switch (refused) {
                 case Effects.Refused.ProposalRefused(long number, var refusal) -> {
                     if (!changes.refuse(number, refusal)) {
-                        proposals.refuse(number, refusal, now);
+                        proposals.refuse(number, refusal, now, space::refusal);
                     }
                 }
                 case Effects.Refused.ReadRefused(long readId, var refusal) -> reads.refuse(readId, now);

@@ -389,7 +389,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         for (InstallSnapshot request : effects.snapshotsToSend()) {
             snapshots.send(request, now);
         }
-        requests.carryOut(effects, now);
+        requests.carryOut(effects, now, space);
         commitIndex = Math.max(commitIndex, effects.commitIndex());
         applyQueue.handOver(Math.min(commitIndex, unfinishedWrites.lastIndexNotCovered()), requests);
         if (!persisting && applyQueue.isTimeToPersist(config.persistEvery())) {

@@ -6,7 +6,6 @@ import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
-import io.raftkv.raft.core.Proposal;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.storage.FreeSpace;
 import java.nio.ByteBuffer;
@@ -38,6 +37,7 @@ final class DiskSpace {
 
     private final FreeSpace space;
     private final FullPeers peers;
+    private final ForwardedWrites forwarded = new ForwardedWrites();
     private final Predicate<ByteBuffer> mayUseReserve;
     private final Raft raft;
     private final long reserveBytes;
@@ -105,35 +105,51 @@ final class DiskSpace {
     }
 
     /**
-     * The part of a peer's message that the core gets, or null if there is none. What there is no room for is dropped, as
-     * if the network had lost it. A leader resends its entries; a follower that forwarded proposals does not learn their
-     * outcome. Also exchanges the notices of {@link FullPeers}.
+     * The part of a peer's message that the core gets, or null if there is none. Entries that there is no room for are
+     * dropped, as if the network had lost them, and the leader resends them. Forwarded proposals are refused. Also exchanges
+     * the notices of {@link FullPeers}.
      */
     @Nullable
     Message admit(Message message) {
         if (peers.takeNotice(message)) {
             return null;
         }
+        if (message instanceof ForwardedProposals proposals) {
+            return admitForwarded(proposals);
+        }
         if (takesWrites()) {
             return message;
         }
         // A follower speaks only of its own disk, or it and its leader would confirm each other for ever.
         boolean tellsLeader = message instanceof AppendEntries && !hasRoom();
-        boolean tellsFollower =
-                message instanceof AppendEntriesResponse && raft.isLeader() && message.term() == raft.currentTerm();
+        boolean tellsFollower = message instanceof AppendEntriesResponse && leadsTermOf(message);
         if (tellsLeader || tellsFollower) {
             peers.sendNotice(message);
         }
-        return switch (message) {
-            case AppendEntries request -> takes(request) ? request : null;
-            case ForwardedProposals(long from, long to, long term, var proposals) -> {
-                List<Proposal> taken = proposals.stream()
-                        .filter(proposal -> takes(proposal.payload()))
-                        .toList();
-                yield taken.isEmpty() ? null : new ForwardedProposals(from, to, term, taken);
-            }
-            default -> message;
-        };
+        return message instanceof AppendEntries request && !takes(request) ? null : message;
+    }
+
+    private @Nullable Message admitForwarded(ForwardedProposals message) {
+        var split = forwarded.split(message, this::takes);
+        // In an earlier term, this server may have taken a copy before it was restarted.
+        if (!split.refused().isEmpty() && leadsTermOf(message)) {
+            peers.sendNotice(message); // first, so that the follower knows the reason
+            peers.sendRefusal(message, split.refused());
+        }
+        return split.taken().isEmpty()
+                ? null
+                : new ForwardedProposals(message.from(), message.to(), message.term(), split.taken());
+    }
+
+    private boolean leadsTermOf(Message message) {
+        return raft.isLeader() && message.term() == raft.currentTerm();
+    }
+
+    /** Why a leader has refused a proposal for lack of room, on a disk or among its uncommitted entries. */
+    RaftException refusal() {
+        return takesWrites()
+                ? new RaftException.Overloaded("the leader has too many uncommitted entries; try again later")
+                : new RaftException.DiskFull(describe());
     }
 
     /** Why writes are refused, and what to do. */

@@ -43,10 +43,15 @@ final class FullPeers {
 
     /** Answers a message with a notice. It repeats that message's term, so it deposes nobody. */
     void sendNotice(Message answered) {
+        sendRefusal(answered, List.of());
+    }
+
+    /** Refuses the forwarded proposals with these numbers, for a reason that earlier releases know, too. */
+    void sendRefusal(Message answered, List<Long> numbers) {
         environment
                 .transport()
                 .send(new ProposalsRefused(
-                        raft.self(), answered.from(), answered.term(), List.of(), Refusal.TOO_MANY_UNCOMMITTED));
+                        raft.self(), answered.from(), answered.term(), numbers, Refusal.TOO_MANY_UNCOMMITTED));
     }
 
     /** Returns whether the message is a notice, and remembers it if so. */

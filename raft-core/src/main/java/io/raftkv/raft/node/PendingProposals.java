@@ -125,10 +125,10 @@ final class PendingProposals<R> {
     }
 
     /**
-     * The proposal was refused, so it is in no log and never will be. It waits for another leader, or fails if the
-     * leader has no room for it.
+     * The proposal was refused, so it is in no log and never will be. It waits for another leader, or fails with
+     * {@code noRoom} if the leader has no room for it.
      */
-    void refuse(long number, Refusal refusal, long now) {
+    void refuse(long number, Refusal refusal, long now, Supplier<RaftException> noRoom) {
         Pending<R> refused = handed.remove(number);
         if (refused == null) {
             return;
@@ -138,10 +138,7 @@ final class PendingProposals<R> {
                 held.add(refused);
                 retryAt = now + retryNanos;
             }
-            case TOO_MANY_UNCOMMITTED ->
-                fail(
-                        refused,
-                        new RaftException.Overloaded("the leader has too many uncommitted entries; try again later"));
+            case TOO_MANY_UNCOMMITTED -> fail(refused, noRoom.get());
             case CHANGE_IN_PROGRESS, LEADER_NOT_READY, QUORUM_WOULD_BE_LOST, LEARNER_NOT_READY, IMPOSSIBLE_CHANGE ->
                 throw new IllegalArgumentException(refusal + " applies only to membership changes");
         }

@@ -7,11 +7,13 @@ import io.raftkv.raft.core.Refusal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of a proposal until it is applied or fails. */
 class PendingProposalsTest {
 
+    private static final Supplier<RaftException> NO_ROOM = () -> new RaftException.Overloaded("no room");
     private static final long TIMEOUT = 1_000;
     private static final long RETRY = 10;
 
@@ -21,12 +23,12 @@ class PendingProposalsTest {
     @Test
     void lateCopyOfARefusalSaysNothingOfTheNextTry() { // or the command could take effect twice
         long firstTry = take(0);
-        proposals.refuse(firstTry, Refusal.LEADERSHIP_TRANSFER, 0);
+        proposals.refuse(firstTry, Refusal.LEADERSHIP_TRANSFER, 0, NO_ROOM);
         proposals.expire(RETRY);
         long secondTry = take(RETRY);
         assertThat(secondTry).isNotEqualTo(firstTry);
 
-        proposals.refuse(firstTry, Refusal.LEADERSHIP_TRANSFER, RETRY);
+        proposals.refuse(firstTry, Refusal.LEADERSHIP_TRANSFER, RETRY, NO_ROOM);
         proposals.expire(2 * RETRY);
         assertThat(proposals.takeHeld(2 * RETRY, Long.MAX_VALUE)).isEmpty();
         assertThat(proposals.remove(secondTry)).isSameAs(answer);
@@ -34,7 +36,7 @@ class PendingProposalsTest {
 
     @Test
     void refusedProposalWaitsABit() {
-        proposals.refuse(take(0), Refusal.LEADERSHIP_TRANSFER, 0);
+        proposals.refuse(take(0), Refusal.LEADERSHIP_TRANSFER, 0, NO_ROOM);
         assertThat(proposals.takeHeld(RETRY - 1, Long.MAX_VALUE)).isEmpty();
         assertThat(proposals.nextDeadline()).isEqualTo(RETRY);
         proposals.expire(RETRY);
@@ -43,7 +45,7 @@ class PendingProposalsTest {
 
     @Test
     void refusedProposalGoesToAnotherLeaderAtOnce() {
-        proposals.refuse(take(0), Refusal.NOT_LEADER, 0);
+        proposals.refuse(take(0), Refusal.NOT_LEADER, 0, NO_ROOM);
         proposals.retryRefused();
         assertThat(proposals.takeHeld(1, Long.MAX_VALUE)).hasSize(1);
     }
@@ -53,7 +55,7 @@ class PendingProposalsTest {
         long refused = take(0);
         proposals.add(ByteBuffer.allocate(1), new CompletableFuture<>(), TIMEOUT / 2);
         proposals.takeHeld(TIMEOUT / 2, Long.MAX_VALUE);
-        proposals.refuse(refused, Refusal.LEADERSHIP_TRANSFER, TIMEOUT / 2);
+        proposals.refuse(refused, Refusal.LEADERSHIP_TRANSFER, TIMEOUT / 2, NO_ROOM);
         proposals.expire(TIMEOUT);
         assertThat(answer.exceptionNow()).isInstanceOf(RaftException.NoLeader.class);
     }
@@ -62,7 +64,7 @@ class PendingProposalsTest {
     void proposalThatIsTriedAgainAfterYoungerOnesExpiresInTime() {
         long refused = take(0);
         proposals.add(ByteBuffer.allocate(1), new CompletableFuture<>(), TIMEOUT / 2);
-        proposals.refuse(refused, Refusal.LEADERSHIP_TRANSFER, TIMEOUT / 2);
+        proposals.refuse(refused, Refusal.LEADERSHIP_TRANSFER, TIMEOUT / 2, NO_ROOM);
         proposals.retryRefused();
         assertThat(proposals.takeHeld(TIMEOUT / 2, Long.MAX_VALUE)).hasSize(2);
         assertThat(proposals.nextDeadline()).isLessThanOrEqualTo(TIMEOUT);

@@ -2,6 +2,7 @@ package io.raftkv.raft.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.core.ForwardedProposals;
 import io.raftkv.raft.core.ProposalsRefused;
 import io.raftkv.raft.core.Refusal;
 import io.raftkv.raft.node.RaftException;
@@ -9,11 +10,13 @@ import io.raftkv.raft.node.RaftNodeConfig;
 import io.raftkv.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future.State;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -110,6 +113,78 @@ class FullDiskTest {
         simulation.runFor(Duration.ofMillis(100));
 
         assertThat(answerTo(cluster, leader, WRITE).state()).isEqualTo(isRefused ? State.FAILED : State.SUCCESS);
+    }
+
+    @Test
+    void writeThatAFollowerForwardsBeforeItKnowsIsRefused() {
+        var cluster = cluster(5);
+        long follower = followersOf(cluster).getLast();
+        cluster.network()
+                .hold(parcel -> parcel.to() == follower && parcel instanceof Parcel.OfMessage(ProposalsRefused notice));
+        fillAllFollowersButTheLast(cluster);
+        cluster.network().held().forEach(cluster.network()::drop);
+        var isForwarded = new AtomicBoolean();
+        cluster.network().observe((parcel, arrival) -> isForwarded.compareAndSet(false, isForward(parcel)));
+
+        CompletableFuture<Long> write = cluster.node(follower).propose(command(WRITE));
+        CompletableFuture<Long> makesRoom = cluster.node(follower).propose(command(MAKES_ROOM));
+        simulation.runUntil(isForwarded::get, Duration.ofSeconds(1));
+        cluster.network().release();
+        simulation.runFor(Duration.ofSeconds(1));
+        assertThat(write.exceptionNow()).isInstanceOf(RaftException.DiskFull.class);
+        assertThat(makesRoom).isCompleted();
+    }
+
+    @Test
+    void lateCopyOfARefusedWriteIsNotTakenWhenThereIsRoomAgain() {
+        var cluster = cluster(5);
+        Parcel forward = holdForwardedWrite(cluster);
+        fillAllFollowersButTheLast(cluster);
+        cluster.network().deliverCopy(forward);
+        simulation.runFor(Duration.ofSeconds(1));
+        cluster.ids().forEach(id -> cluster.disk(id).repair());
+        simulation.runFor(Duration.ofSeconds(3));
+
+        cluster.network().deliver(forward);
+
+        assertThat(answerTo(cluster, forward.to(), WRITE + 1)).isCompleted();
+        assertThat(journals.get(forward.to()).commandIds()).containsExactly(WRITE + 1);
+    }
+
+    @Test
+    void lateCopyOfATakenWriteIsNotRefused() {
+        var cluster = cluster(5);
+        Parcel forward = holdForwardedWrite(cluster);
+        cluster.network().deliverCopy(forward);
+        fillAllFollowersButTheLast(cluster);
+        var refused = new ArrayList<Long>();
+        cluster.network().observe((parcel, arrival) -> {
+            if (parcel instanceof Parcel.OfMessage(ProposalsRefused refusal)) {
+                refused.addAll(refusal.numbers());
+            }
+        });
+
+        cluster.network().deliver(forward);
+        simulation.runFor(Duration.ofSeconds(1));
+
+        assertThat(journals.get(forward.to()).commandIds()).containsExactly(WRITE);
+        assertThat(refused).isEmpty();
+    }
+
+    private Parcel holdForwardedWrite(SimulatedCluster<Long> cluster) {
+        cluster.network().hold(FullDiskTest::isForward);
+        cluster.node(followersOf(cluster).getLast()).propose(command(WRITE));
+        simulation.runFor(Duration.ofMillis(100));
+        return cluster.network().held().getFirst();
+    }
+
+    private static boolean isForward(Parcel parcel) {
+        return parcel instanceof Parcel.OfMessage(ForwardedProposals proposals);
+    }
+
+    private void fillAllFollowersButTheLast(SimulatedCluster<Long> cluster) {
+        followersOf(cluster).subList(0, 3).forEach(id -> cluster.disk(id).leaveRoomFor(RESERVE_BYTES / 2));
+        simulation.runFor(Duration.ofSeconds(3));
     }
 
     @Test
