@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.node;
 
+import static io.raftkv.jepsen.node.NodeWorkload.FINAL_TRIES;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.history.EventType;
@@ -114,20 +115,30 @@ final class Clients {
         var answered = new ArrayList<Node>();
         for (Client reader : readers) {
             var requests = workload.finalRequests(reader.node.name()).iterator();
-            askAll(reader, requests, () -> askAll(reader, workload.followUps(), () -> answered.add(reader.node)));
+            askAll(
+                    reader,
+                    requests,
+                    1,
+                    () -> askAll(reader, workload.followUps(), FINAL_TRIES, () -> answered.add(reader.node)));
         }
         return answered;
     }
 
     /** Sends one request after another, and runs {@code then} if all have succeeded. */
-    private void askAll(Client reader, Iterator<NodeRequest> requests, Runnable then) {
-        if (!requests.hasNext()) {
+    private void askAll(Client reader, Iterator<NodeRequest> requests, int triesOfFirst, Runnable then) {
+        if (requests.hasNext()) {
+            ask(reader, requests.next(), triesOfFirst, () -> askAll(reader, requests, FINAL_TRIES, then));
+        } else {
             then.run();
-            return;
         }
-        send(reader, requests.next(), outcome -> {
+    }
+
+    private void ask(Client reader, NodeRequest request, int tries, Runnable then) {
+        send(reader, request, outcome -> {
             if (outcome == EventType.OK) {
-                askAll(reader, requests, then);
+                then.run();
+            } else if (outcome == EventType.FAIL && tries > 1) {
+                ask(reader, request, tries - 1, then);
             }
         });
     }

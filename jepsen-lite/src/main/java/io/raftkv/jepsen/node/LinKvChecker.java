@@ -18,8 +18,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that registers are linearizable, including what the errors of {@code cas} claim: 20 that the key is missing, and 22
- * that it does not have the expected value. Such an error is a read.
+ * Checks that registers are linearizable, including what errors claim: 20 that the key is missing, and 22 that it does not
+ * have the value that a {@code cas} expects. Such an error is a read.
  */
 final class LinKvChecker implements Checker, Model<Register> {
     private final Model<Register> registers = new CasRegisterModel();
@@ -44,15 +44,29 @@ final class LinKvChecker implements Checker, Model<Register> {
     /** Turns an error that says something about the key into an answer, because the search skips failed operations. */
     private static Event asAnswer(Event event) {
         return isRefusal(event)
-                ? new Event(event.timeNanos(), event.process(), EventType.OK, "cas", event.key(), event.error(), null)
+                ? new Event(
+                        event.timeNanos(),
+                        event.process(),
+                        EventType.OK,
+                        event.function(),
+                        event.key(),
+                        event.error(),
+                        null)
                 : event;
     }
 
-    /** Whether the event is the refusal of a {@code cas} because of what its key holds. */
+    /** Whether the event is the refusal of a {@code cas} or a {@code write} because of what its key holds. */
     static boolean isRefusal(Event event) {
-        return event.type() == EventType.FAIL
-                && event.function().equals("cas")
-                && String.valueOf(event.error()).matches("error 2[02](:.*)?");
+        return event.type() == EventType.FAIL && isRefusal(event.function(), event.error());
+    }
+
+    private static boolean isRefusal(String function, @Nullable Object error) {
+        return error instanceof String text
+                && switch (function) {
+                    case "cas" -> text.matches("error 2[02](:.*)?");
+                    case "write" -> text.matches("error 20(:.*)?");
+                    default -> false;
+                };
     }
 
     @Override
@@ -63,9 +77,12 @@ final class LinKvChecker implements Checker, Model<Register> {
     @Override
     public Action<Register> action(Operation operation) throws UnsuitableEventException {
         var arguments = new Arguments(operation);
-        return arguments.function().equals("cas") && arguments.answer() instanceof String error
-                ? new Refusal(error.startsWith("error 20"), arguments.list(2).getFirst())
-                : registers.action(operation);
+        if (!isRefusal(arguments.function(), arguments.answer())) {
+            return registers.action(operation);
+        }
+        return String.valueOf(arguments.answer()).startsWith("error 20")
+                ? new Refusal(true, null)
+                : new Refusal(false, arguments.list(2).getFirst());
     }
 
     private record Refusal(boolean saysMissing, @Nullable Object expected) implements Action<Register> {

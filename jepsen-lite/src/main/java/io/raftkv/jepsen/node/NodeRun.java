@@ -43,6 +43,8 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     /** Both limits grow by this many times the mean latency. */
     private static final int HOPS = 100;
 
+    private static final int CONFIRMATIONS = 3;
+
     private static final int LINES_OF_LOG = 10;
 
     /** How the runtimes of Go, Rust, Java and JavaScript begin the report of a crash, which a long stack trace follows. */
@@ -196,6 +198,9 @@ final class NodeRun implements ReplayableWorld, Node.Context {
             boolean isLast = events.now() - begun >= allowed.toNanos();
             List<Node> answered = clients.readFinally();
             runUntil(clients::areIdle);
+            if (workload.converges() && answered.size() == nodes.size()) {
+                confirmAgreement();
+            }
             // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
             boolean needsAll = workload.converges() || (round == 1 && !isLast);
             boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
@@ -212,6 +217,14 @@ final class NodeRun implements ReplayableWorld, Node.Context {
             }
             events.excusePause();
             pass(SECOND);
+        }
+    }
+
+    /** Only the last answers count, and they are asked for until they are right. So they must not be right by chance. */
+    private void confirmAgreement() {
+        for (int i = 0; i < CONFIRMATIONS && checked() instanceof Verdict.Valid; i++) {
+            clients.readFinally();
+            runUntil(clients::areIdle);
         }
     }
 

@@ -22,6 +22,12 @@ public interface NodeWorkload {
      */
     record Turn(int client, long number, RandomGenerator random) {}
 
+    /**
+     * How often in a row a final request is sent if it is refused by a node that has answered the one before. A node may abort
+     * any transaction, and would otherwise never get through all keys.
+     */
+    int FINAL_TRIES = 5;
+
     NodeRequest next(Turn turn);
 
     /** The request of a client that only reads. Workloads in which a stale read proves nothing make their usual one. */

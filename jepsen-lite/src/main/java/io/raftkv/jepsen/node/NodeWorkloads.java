@@ -8,6 +8,7 @@ import io.raftkv.jepsen.checker.EchoChecker;
 import io.raftkv.jepsen.checker.EventualSetChecker;
 import io.raftkv.jepsen.checker.UniqueIdsChecker;
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.history.Operation;
@@ -17,7 +18,6 @@ import io.raftkv.jepsen.run.TestSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +33,9 @@ public final class NodeWorkloads {
 
     /** So many requests of one type do not all fail by chance, if most of another type succeed. */
     private static final int ENOUGH_TRIES = 20;
+
+    /** So many requests of {@code cas} do not all miss their value by chance. */
+    private static final int ENOUGH_MISMATCHES = 80;
 
     /** Enough to expect a success of each type, even if only one server of several serves. */
     private static final int MANY_SUCCESSES = 200;
@@ -88,24 +91,48 @@ public final class NodeWorkloads {
 
     /** A program that refuses one kind of request altogether keeps every rule about it, but has not been tested. */
     public static Verdict everyKindServed(History history) {
-        var byFunction = new TreeMap<String, List<Boolean>>();
+        var byFunction = new TreeMap<String, Outcomes>();
         for (Operation operation : history.operations()) {
-            var end = operation.completion();
             byFunction
-                    .computeIfAbsent(operation.invocation().function(), none -> new ArrayList<>())
-                    .add(end != null && (end.type() == EventType.OK || LinKvChecker.isRefusal(end)));
+                    .computeIfAbsent(operation.invocation().function(), none -> new Outcomes())
+                    .add(operation.completion());
         }
-        boolean mostlyServesOne = byFunction.values().stream()
-                .anyMatch(served -> Collections.frequency(served, true) > Math.min(served.size() / 2, MANY_SUCCESSES));
+        boolean mostlyServesOne = byFunction.values().stream().anyMatch(Outcomes::areMostlyServed);
         for (var kind : byFunction.entrySet()) {
-            if (mostlyServesOne
-                    && kind.getValue().size() >= ENOUGH_TRIES
-                    && !kind.getValue().contains(true)) {
-                return new Verdict.Unknown("none of " + kind.getValue().size() + " requests of the type "
-                        + kind.getKey() + " succeeded, so that type was not tested");
+            if (mostlyServesOne && kind.getValue().lackSuccess()) {
+                return new Verdict.Unknown("none of " + kind.getValue().all + " requests of the type " + kind.getKey()
+                        + " succeeded, so that type was not tested");
             }
         }
         return new Verdict.Valid("every type of request succeeded");
+    }
+
+    /** How the requests of one type have ended. */
+    private static final class Outcomes {
+        int all;
+        int successes;
+
+        /** Requests of {@code cas} that did not find their value, as four in five should not. */
+        int mismatches;
+
+        void add(@Nullable Event end) {
+            all++;
+            if (end != null && end.type() == EventType.OK) {
+                successes++;
+            } else if (end != null && end.function().equals("cas") && LinKvChecker.isRefusal(end)) {
+                mismatches++;
+            }
+        }
+
+        boolean areMostlyServed() {
+            return successes + mismatches > Math.min(all / 2, MANY_SUCCESSES);
+        }
+
+        boolean lackSuccess() {
+            return successes == 0
+                    && all - mismatches >= ENOUGH_TRIES
+                    && (mismatches == 0 || mismatches >= ENOUGH_MISMATCHES);
+        }
     }
 
     private static final class Echo implements NodeWorkload {

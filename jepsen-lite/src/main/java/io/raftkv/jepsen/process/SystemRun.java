@@ -271,11 +271,11 @@ final class SystemRun implements World, Retelling {
         }
     }
 
-    private boolean perform(AttachedClient client, ClientProcess process, NodeRequest request) {
+    private EventType perform(AttachedClient client, ClientProcess process, NodeRequest request) {
         serverOfProcess.put(process.number(), client.server());
         process.invoke(request);
         Reply reply = client.ask(request);
-        return process.complete(reply.answer(), reply.failure()) == EventType.OK;
+        return process.complete(reply.answer(), reply.failure());
     }
 
     @Override
@@ -345,18 +345,15 @@ final class SystemRun implements World, Retelling {
             return silence;
         }
         for (int i = 0; i < readers.size() && !hasWrittenAgain; i++) {
-            hasWrittenAgain = perform(clients.get(i), readers.get(i), anyWrite());
+            hasWrittenAgain = perform(clients.get(i), readers.get(i), anyWrite()) == EventType.OK;
         }
         if (!hasWrittenAgain) {
             return NO_WRITE + Examination.lastError(history());
         }
         var answered = new HashSet<String>();
         for (int i = 0; i < readers.size(); i++) {
-            AttachedClient client = clients.get(i);
-            ClientProcess reader = readers.get(i);
-            if (workload.finalRequests(client.server()).stream()
-                    .allMatch(request -> perform(client, reader, request))) {
-                answered.add(client.server());
+            if (answersFinalRequests(clients.get(i), readers.get(i))) {
+                answered.add(clients.get(i).server());
             }
         }
         if (answered.isEmpty()) {
@@ -364,6 +361,21 @@ final class SystemRun implements World, Retelling {
         }
         answering = answered;
         return "";
+    }
+
+    private boolean answersFinalRequests(AttachedClient client, ClientProcess reader) {
+        int tries = 1;
+        for (NodeRequest request : workload.finalRequests(client.server())) {
+            EventType outcome = EventType.FAIL;
+            for (int i = 0; i < tries && outcome == EventType.FAIL; i++) {
+                outcome = perform(client, reader, request);
+            }
+            if (outcome != EventType.OK) {
+                return false;
+            }
+            tries = NodeWorkload.FINAL_TRIES;
+        }
+        return true;
     }
 
     /** A request that changes something, and that a server which works does not refuse. */

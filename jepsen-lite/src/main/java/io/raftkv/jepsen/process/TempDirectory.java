@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import io.raftkv.common.Internal;
+import io.raftkv.common.Uninterrupted;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ public final class TempDirectory implements AutoCloseable {
     private final Path directory;
     private final Deque<Runnable> duties = new ArrayDeque<>();
     private final Thread hook = new Thread(this::cleanUp, "clean up");
+    private final Object cleaning = new Object();
     private boolean closed;
     private volatile boolean wasShutDown;
 
@@ -116,7 +118,14 @@ public final class TempDirectory implements AutoCloseable {
         }
     }
 
+    /** Waits for another thread that cleans up, because the JVM ends as soon as its hook returns. */
     private void cleanUp() {
+        synchronized (cleaning) {
+            runDuties();
+        }
+    }
+
+    private void runDuties() {
         while (true) {
             Runnable duty;
             synchronized (this) {
@@ -137,11 +146,7 @@ public final class TempDirectory implements AutoCloseable {
     @Override
     public void close() {
         // The clean-up must wait for the end of the servers before it deletes their files.
-        boolean wasInterrupted = Thread.interrupted();
-        cleanUp();
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterrupted.run(this::cleanUp);
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {

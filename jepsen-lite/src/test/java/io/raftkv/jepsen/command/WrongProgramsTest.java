@@ -76,11 +76,13 @@ class WrongProgramsTest {
             g-counter       | loses             | the additions give
             g-counter       | counts-twice      | the additions give
             g-counter       | denies-effect     | the additions give
+            g-counter       | is-rarely-right   | the additions give
             pn-counter      | loses             | the additions give
             lin-kv          | stale             | linearizable
             lin-kv          | ignores-from      | linearizable
             lin-kv          | read-says-missing | linearizable
             lin-kv          | cas-says-missing  | error 20
+            lin-kv          | write-says-missing | error 20
             lin-kv          | says-different    | error 22
             lin-kv          | denies-effect     | linearizable
             txn-list-append | loses             | (append):
@@ -115,6 +117,7 @@ class WrongProgramsTest {
         "g-counter, add",
         "lin-kv, write",
         "lin-kv, cas",
+        "lin-kv, matching-cas",
         "kafka, send",
         "kafka, commit_offsets",
         "kafka, list_committed_offsets"
@@ -124,6 +127,20 @@ class WrongProgramsTest {
 
         assertThat(run.exitCode()).as(run.output()).isEqualTo(JepsenLite.UNKNOWN);
         assertThat(run.output()).contains("so that type was not tested");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"txn-list-append", "txn-rw-register"})
+    void transactionMustSeeItsOwnWritesInTheWeakestModel(String workload) {
+        ExampleRun run = run(workload, "misses-own-write", "--nodes 1 --time 8s --consistency-models read-uncommitted");
+
+        run.assertViolation();
+        assertThat(run.output()).contains("own-write");
+    }
+
+    @Test
+    void nodeThatAbortsSomeTransactionsHasRecovered() {
+        alone("txn-list-append", "aborts").assertGood();
     }
 
     @Test

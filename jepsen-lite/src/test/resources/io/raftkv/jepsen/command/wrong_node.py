@@ -35,15 +35,21 @@ def register(body):
     key, kind = body["key"], body["type"]
     if kind != "write" and (key not in values or wrong(kind + "-says-missing")):
         raise Refused(20)
+    if kind == "write" and key in values and wrong("write-says-missing"):
+        raise Refused(20)
     if kind == "read":
         return {"value": values[key][0 if wrong("stale") else -1]}
     if kind == "cas" and (wrong("says-different", 1) or (values[key][-1] != body["from"] and not wrong("ignores-from", 1))):
         raise Refused(22)
+    if kind == "cas" and wrong("refuses-matching-cas", 1):
+        raise Refused(11)
     values.setdefault(key, []).append(body["value" if kind == "write" else "to"])
     return {}
 
 
 def transaction(steps, node):
+    if wrong("aborts", 4):
+        raise Refused(30)
     before = dict(values)
     for step in steps:
         kind, key, value = step
@@ -100,7 +106,7 @@ def serve(body, node):
     elif "delta" in body:
         total += body["delta"] * (0 if wrong("loses") else 2 if wrong("counts-twice") else 1)
     elif WORKLOAD.endswith("counter"):
-        return {"value": total}
+        return {"value": total + (1 if MISTAKE == "is-rarely-right" and requests % 4 else 0)}
     elif kind == "read":
         return {"messages" if WORKLOAD == "broadcast" else "value": elements + ([-1] if wrong("invents") else [])}
     else:

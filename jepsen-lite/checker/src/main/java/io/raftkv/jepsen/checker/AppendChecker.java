@@ -68,7 +68,7 @@ public final class AppendChecker implements Checker {
         }
         boolean isStrict = model == ConsistencyModel.STRICT_SERIALIZABLE;
         Versions versions =
-                isOfRegisters ? new WrittenRegisters(transactions, isStrict) : new AppendedLists(transactions);
+                isOfRegisters ? new WrittenRegisters(transactions, isStrict) : new AppendedLists(transactions, model);
         if (transactions.stream().noneMatch(ObservedTransaction::hasRead)) {
             return new Verdict.Unknown("no read was answered, so the order of the appends is unknown");
         }

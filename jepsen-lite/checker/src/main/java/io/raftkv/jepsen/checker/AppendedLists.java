@@ -32,6 +32,7 @@ final class AppendedLists implements Versions {
     private record Seen(int reader, int version) {}
 
     private final List<ObservedTransaction> transactions;
+    private final ConsistencyModel model;
     private final Map<String, Map<Object, Integer>> writers = new TreeMap<>();
     private final Map<String, List<?>> longest = new HashMap<>();
     private final Map<String, Set<Seen>> seen = new HashMap<>();
@@ -44,7 +45,8 @@ final class AppendedLists implements Versions {
      */
     private final BitSet committed = new BitSet();
 
-    AppendedLists(List<ObservedTransaction> transactions) throws UnsuitableEventException {
+    AppendedLists(List<ObservedTransaction> transactions, ConsistencyModel model) throws UnsuitableEventException {
+        this.model = model;
         this.transactions = transactions;
         for (int i = 0; i < transactions.size(); i++) {
             for (ObservedTransaction.Step step : transactions.get(i).steps()) {
@@ -166,7 +168,14 @@ final class AppendedLists implements Versions {
                             || !read.values()
                                     .subList(version, read.values().size())
                                     .equals(mine)) {
-                        anomaly("internal", number, read, "without its own earlier appends " + mine);
+                        // Weak models allow the appends of others among its own, but none allows it to miss its own.
+                        boolean isInternal =
+                                model.forbids("internal") || read.values().containsAll(mine);
+                        anomaly(
+                                isInternal ? "internal" : "own-write",
+                                number,
+                                read,
+                                "without its own earlier appends " + mine);
                         continue;
                     }
                     List<?> others = read.values().subList(0, version);
