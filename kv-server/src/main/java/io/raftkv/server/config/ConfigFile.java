@@ -6,9 +6,11 @@ import java.io.StringWriter;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +127,15 @@ public final class ConfigFile {
     private @Nullable Object parse(String text) {
         refuseLookalikes(text);
         try {
-            return new Yaml(new SettingConstructor()).load(text);
+            var options = new LoaderOptions();
+            options.setWarnOnDuplicateKeys(false); // the last one counts, as on the command line
+            var documents = new ArrayList<@Nullable Object>();
+            new Yaml(new SettingConstructor(options)).loadAll(text).forEach(documents::add);
+            documents.removeIf(Objects::isNull); // templates leave empty ones
+            if (documents.size() > 1) {
+                throw refused(" has more than one document: remove the line --- between them", null);
+            }
+            return documents.isEmpty() ? null : documents.getFirst();
         } catch (YAMLException malformed) {
             var lines = String.valueOf(malformed.getMessage()).strip().replaceAll("\\s*\\R\\s*", "; ");
             throw refused(" is not valid YAML: " + lines, malformed);
@@ -165,8 +175,8 @@ public final class ConfigFile {
     /** Keeps the text of each scalar, because YAML also reads names such as {@code 1_000} and {@code no} as data. */
     private static final class SettingConstructor extends SafeConstructor {
 
-        SettingConstructor() {
-            super(new LoaderOptions());
+        SettingConstructor(LoaderOptions options) {
+            super(options);
         }
 
         /** Helm and other templates write large whole numbers as {@code 8.589934592e+09}. */

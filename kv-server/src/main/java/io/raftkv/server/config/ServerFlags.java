@@ -2,6 +2,7 @@ package io.raftkv.server.config;
 
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.server.faults.ClockPage;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -224,7 +225,7 @@ final class ServerFlags {
         var tls = new TlsFlags(values);
         return new ServerConfig(
                 name,
-                Path.of(dataDir == null ? name + ".data" : dataDir),
+                dataDirOf(dataDir == null ? name + ".data" : dataDir),
                 clientUrls,
                 peerUrls,
                 tls.peerSecurity(),
@@ -328,5 +329,18 @@ final class ServerFlags {
         var advertise = values.textOrNull(advertiseFlag);
         return new ServerConfig.Urls(
                 listen, advertise == null ? listen : Url.parseList(advertiseFlag.name(), advertise));
+    }
+
+    /** A server would begin an empty store in a directory that the operator has not meant. One that exists may have data. */
+    private static Path dataDirOf(String text) {
+        if (text.endsWith("\r") && !Files.exists(Path.of(text))) {
+            throw new StartRefusedException(
+                    "--data-dir ends with a carriage return: save the file that sets it with LF line ends, not CR LF");
+        }
+        if (text.startsWith("~/") && !Files.exists(Path.of(text))) {
+            throw new StartRefusedException(
+                    "--data-dir " + text + " begins with ~, which only a shell replaces: write the whole path");
+        }
+        return Path.of(text);
     }
 }

@@ -17,7 +17,9 @@ final class UnknownVariables {
     private static final Set<String> OF_OTHERS = Set.of(
             "RAFTKV_JAVA_OPTS",
             "RAFTKV_CORE_CLASSES",
+            "RAFTKV_HOME",
             "RAFTKV_ENDPOINTS",
+            "RAFTKV_KEYSPACE",
             "RAFTKV_CACERT",
             "RAFTKV_CERT",
             "RAFTKV_KEY",

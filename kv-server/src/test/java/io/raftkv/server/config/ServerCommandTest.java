@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.tls.TlsOptions;
 import io.raftkv.raft.transport.PeerSecurity;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -275,11 +276,32 @@ class ServerCommandTest {
                         + " RAFTKV_MAX_TXN_OPS? Correct or unset it; see --help");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"HOME", "ENDPOINTS", "KEYSPACE", "CACERT", "CERT", "KEY", "USER", "PASSWORD"})
+    void variablesOfOurOtherProgramsAreIgnored(String name) {
+        assertThat(parse(Map.of("RAFTKV_" + name, "x")).name()).isEqualTo("default");
+    }
+
     @Test
-    void variablesOfTheClientAreNotOurs() {
-        assertThat(parse(Map.of("RAFTKV_ENDPOINTS", "127.0.0.1:2379", "RAFTKV_USER", "root", "RAFTKV_PASSWORD", "x"))
-                        .name())
-                .isEqualTo("default");
+    void dataDirectoryThatWasNotMeantLiterallyIsRefusedUnlessItExists(@TempDir Path parent) throws IOException {
+        var withReturn = Map.of("RAFTKV_DATA_DIR", parent + "/d\r");
+        assertThatThrownBy(() -> parse(withReturn)).hasMessageContaining("carriage return");
+        assertThatThrownBy(() -> parse(Map.of("RAFTKV_DATA_DIR", "~/d"))).hasMessageContaining("only a shell replaces");
+
+        var existing = Files.createDirectory(parent.resolve("d\r"));
+        assertThat(parse(withReturn).dataDir()).isEqualTo(existing);
+    }
+
+    @Test
+    void emptyDocumentsInTheFileAreIgnoredButNoSecondOne(@TempDir Path parent) throws IOException {
+        var file = parent.resolve("server.yaml");
+        var environment = Map.of("RAFTKV_CONFIG_FILE", file.toString());
+
+        Files.writeString(file, "---\n# generated\n---\nname: n1\n---\n");
+        assertThat(parse(environment).name()).isEqualTo("n1");
+
+        Files.writeString(file, "name: n1\n---\nname: n2\n");
+        assertThatThrownBy(() -> parse(environment)).hasMessageContaining("more than one document");
     }
 
     @Test

@@ -11,10 +11,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
@@ -34,11 +36,18 @@ public final class YamlFile {
 
     private static Node compose(String text) {
         try {
-            var content = new Yaml().compose(new StringReader(text));
-            if (content == null) {
+            var documents = new ArrayList<Node>();
+            new Yaml().composeAll(new StringReader(text)).forEach(documents::add);
+            documents.removeIf(document -> document.getTag().equals(Tag.NULL)); // templates leave empty ones
+            if (documents.isEmpty()) {
                 throw new IllegalArgumentException("declares nothing");
             }
-            return content;
+            if (documents.size() > 1) {
+                throw new IllegalArgumentException(
+                        "line " + (documents.get(1).getStartMark().getLine() + 1)
+                                + ": expected a single document; remove the line --- before it");
+            }
+            return documents.getFirst();
         } catch (MarkedYAMLException malformed) {
             var place = malformed.getProblemMark();
             throw new IllegalArgumentException(

@@ -44,6 +44,17 @@ class DeclarationFileTest {
     }
 
     @Test
+    void emptyDocumentsAreIgnoredButNoSecondOne() {
+        var file = new DeclarationFile(directory);
+
+        assertThat(file.parse("---\n# generated\n---\nusers: [{name: a}]\n---\n")
+                        .users())
+                .containsOnlyKeys("a");
+        assertThatThrownBy(() -> file.parse("users: []\n---\nroles: []\n"))
+                .hasMessageContaining("line 3: expected a single document");
+    }
+
+    @Test
     void namesStayAsTheyWereTyped() {
         assertThat(new DeclarationFile(directory)
                         .parse("users: [{name: no}, {name: 007}]")
