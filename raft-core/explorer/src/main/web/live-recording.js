@@ -57,8 +57,8 @@ class LiveRecording extends Recording {
             .slice(-LiveRecording.MOST_MESSAGES);
         const last = this.views.at(-1);
         this.follow(line);
-        if (this.views.at(-1) === last && line.input?.message && line.input.message.from === line.input.message.to) {
-            // A disk has finished. That is no moment of its own, but the present must show it.
+        if (this.views.at(-1) === last && line.input?.message?.kind === "AppendEntriesResponse.Accepted") {
+            // A disk may have finished. That is no moment of its own, but the present must show it.
             this.views[this.views.length - 1] = {...last, servers: this.view({}).servers};
         }
         this.forget();

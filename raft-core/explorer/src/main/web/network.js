@@ -125,7 +125,7 @@ class Network {
         const state = !server.isObserved ? "not recorded" : !server.running ? "down" : live?.isPaused(server) ? "paused" : server.isMember ? ROLES[server.role] : "no member";
         fill(card,
             el("h2", {}, el("span", {class: "name", title: nameOf(server.id)}, nameOf(server.id)), el("small", {}, state)),
-            server.isObserved && el("p", {class: "facts"},
+            server.isObserved && el("p", {class: server.commitIndex > 999 && server.role === "LEADER" ? "facts long" : "facts"},
                 el("span", {class: `chip ${termClass(server.term)}`}, `term ${server.term}`),
                 " ",
                 server.running && this.relation(server),

@@ -127,6 +127,10 @@ public final class ClusterCommand implements Callable<Integer> {
         if ((plain || inProcess) && (slowMotion || page != null)) {
             throw new StartRefusedException("--slow-motion and --page work neither with --plain nor with --in-process");
         }
+        if (inProcess && detach) {
+            throw new StartRefusedException(
+                    "--detach does not work with --in-process, whose servers end with this command");
+        }
         var members = members(new ClusterFile(dataDir));
         var foreground = new Foreground(members, out);
         if (inProcess) {

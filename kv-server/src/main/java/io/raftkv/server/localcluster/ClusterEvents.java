@@ -63,7 +63,9 @@ final class ClusterEvents {
                 alive.remove(member);
                 tellNewLines();
                 if (state.process(member).equals(Optional.of(watched))
-                        && (supervisor == null || !supervisor.explainsEndOf(member))) {
+                        && (supervisor == null || !supervisor.explainsEndOf(member))
+                        // The supervisor has waited for a restart that was under way.
+                        && cluster.state().process(member).equals(Optional.of(watched))) {
                     out.println(member.name() + " died (pid " + watched.pid() + "); its last line: "
                             + Objects.requireNonNull(logs.get(member)).lastLine());
                 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +38,16 @@ final class ClusterFile {
     }
 
     /**
-     * The last state written; empty if no cluster was ever started in this directory.
+     * A word that tells a directory from its copies, whose files name the processes of the original. It stays the same if the
+     * directory is renamed.
+     */
+    static String keyOf(Path directory) throws IOException {
+        return String.valueOf(
+                Files.readAttributes(directory, BasicFileAttributes.class).fileKey());
+    }
+
+    /**
+     * The last state written, in a copy without the processes; empty if no cluster was ever started in this directory.
      *
      * @throws StartRefusedException if the file is damaged
      */
@@ -48,7 +58,11 @@ final class ClusterFile {
         try {
             // JSON is a subset of YAML.
             Object content = new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(file));
-            return Optional.of(parse((Map<?, ?>) content));
+            var fields = (Map<?, ?>) content;
+            var state = parse(fields);
+            boolean isCopy =
+                    fields.containsKey("directory") && !keyOf(directory).equals(fields.get("directory"));
+            return Optional.of(isCopy ? LocalClusterState.stopped(state.members()) : state);
         } catch (IOException e) {
             throw new StartRefusedException(file + " cannot be read: " + FileTrouble.reason(e), e);
         } catch (YAMLException | ClassCastException | NullPointerException damaged) {
@@ -99,10 +113,11 @@ final class ClusterFile {
         return value;
     }
 
-    private static String print(LocalClusterState state) {
+    private String print(LocalClusterState state) throws IOException {
+        String start = "{\n  \"directory\": \"" + keyOf(directory) + "\",\n  \"members\": [\n";
         return state.members().stream()
                 .map(member -> print(member, state))
-                .collect(Collectors.joining(",\n", "{\n  \"members\": [\n", "\n  ]\n}\n"));
+                .collect(Collectors.joining(",\n", start, "\n  ]\n}\n"));
     }
 
     private static String print(LocalMember member, LocalClusterState state) {

@@ -1,11 +1,11 @@
 package io.raftkv.server.localcluster;
 
-import io.raftkv.client.Endpoint;
-import io.raftkv.client.KvClient;
-import io.raftkv.client.KvClientConfig;
-import io.raftkv.client.KvException;
 import io.raftkv.common.ShellWords;
+import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.config.Url;
+import io.raftkv.server.members.Pause;
+import io.raftkv.server.members.PeerClient;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +20,10 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     static final String DEFAULT_DIRECTORY = "raft-kv.data";
 
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
+
+    /** Long enough for an election in slow motion. */
+    private static final Duration SURVEY_PATIENCE = Duration.ofSeconds(20);
+
     private static final Set<String> ROLES = Set.of("leader", "follower");
 
     /**
@@ -182,27 +186,31 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
                 + member.dataDir(directory()).resolve("damaged-*");
     }
 
-    /** Asks the other servers for the member's id, because the server's own data may be damaged. */
+    /** Asks the other servers for the member's id, because its own data may be damaged. Their peer ports need no login. */
     private long idOf(LocalMember member) {
         var others = state().members().stream()
                 .filter(other -> !other.equals(member))
-                .map(other -> Endpoint.parse(other.endpoint()))
+                .map(other -> Url.parse("peer URL", other.peerUrl()))
                 .toList();
         if (others.isEmpty()) {
             throw new StartRefusedException(
                     member.name() + " is the only server, so there is no other copy of its data");
         }
-        try (var client = new KvClient(KvClientConfig.of(others))) {
-            return client.memberList().members().stream()
-                    .filter(listed -> listed.peerUrls().contains(member.peerUrl()))
-                    .findFirst()
-                    .orElseThrow(() -> new StartRefusedException(member.name() + " is not a member of the cluster"))
-                    .id();
-        } catch (KvException noAnswer) {
-            throw new StartRefusedException(
-                    "could not ask the other servers for the id of " + member.name() + ": " + noAnswer.getMessage(),
-                    noAnswer);
-        }
+        var peers = new PeerClient(new PeerSecurity.Plaintext());
+        long deadline = System.nanoTime() + SURVEY_PATIENCE.toNanos();
+        do {
+            var answer = peers.confirmedSurvey(others).values().stream().findFirst();
+            if (answer.isPresent()) {
+                return answer.get().getMembersList().stream()
+                        .filter(listed -> listed.getPeerUrlsList().contains(member.peerUrl()))
+                        .findFirst()
+                        .orElseThrow(() -> new StartRefusedException(member.name() + " is not a member of the cluster"))
+                        .getId();
+            }
+            Pause.of(Duration.ofMillis(100)).join();
+        } while (System.nanoTime() - deadline < 0);
+        throw new StartRefusedException("could not ask the other servers for the id of " + member.name()
+                + ", because they have no leader; see " + command("status"));
     }
 
     private LocalProcess startAgain(String name, String... moreFlags) {

@@ -31,10 +31,13 @@ record SupervisorFile(LocalProcess process, URI page) {
         return clusterDir.resolve("supervisor");
     }
 
-    /** Empty if the cluster has no supervisor. The process of one that was killed is not alive. */
+    /** Empty if the cluster has no supervisor, or is a copy of one that has. The process of one that was killed is not alive. */
     static Optional<SupervisorFile> read(Path clusterDir) {
         try {
-            String[] fields = Files.readString(in(clusterDir)).strip().split(" ", 3);
+            String[] fields = Files.readString(in(clusterDir)).strip().split(" ", 4);
+            if (fields.length > 3 && !fields[3].equals(ClusterFile.keyOf(clusterDir))) {
+                return Optional.empty();
+            }
             var process = new LocalProcess(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
             return Optional.of(new SupervisorFile(process, URI.create(fields[2])));
         } catch (NoSuchFileException none) {
@@ -53,7 +56,9 @@ record SupervisorFile(LocalProcess process, URI page) {
 
     void write(Path clusterDir) throws IOException {
         Path next = Files.createTempFile(clusterDir, "supervisor", ".next"); // only for its owner
-        Files.writeString(next, process.pid() + " " + process.startedAt() + " " + page + "\n");
+        Files.writeString(
+                next,
+                process.pid() + " " + process.startedAt() + " " + page + " " + ClusterFile.keyOf(clusterDir) + "\n");
         Files.move(next, in(clusterDir), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 

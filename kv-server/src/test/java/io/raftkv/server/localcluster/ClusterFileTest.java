@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.server.config.StartRefusedException;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +29,36 @@ class ClusterFileTest {
         file.write(state);
 
         assertThat(file.read()).contains(state);
+    }
+
+    @Test
+    void aCopyHasNoProcessesButARenamedDirectoryKeepsThem() throws IOException {
+        var members = LocalLayout.likeEtcd(1);
+        var state = LocalClusterState.inThisProcess(members);
+        var supervisor =
+                new SupervisorFile(LocalProcess.of(ProcessHandle.current()), URI.create("http://127.0.0.1:1/"));
+        var original = directory.resolve("original");
+        new ClusterFile(original).write(state);
+        supervisor.write(original);
+
+        var copy = Files.createDirectory(directory.resolve("copy"));
+        for (var name : List.of("cluster.json", "supervisor")) {
+            Files.copy(original.resolve(name), copy.resolve(name));
+        }
+        var renamed = Files.move(original, directory.resolve("renamed"));
+
+        assertThat(new ClusterFile(copy).read()).contains(LocalClusterState.stopped(members));
+        assertThat(SupervisorFile.read(copy)).isEmpty();
+        assertThat(new ClusterFile(renamed).read()).contains(state);
+        assertThat(SupervisorFile.read(renamed)).contains(supervisor);
+    }
+
+    @Test
+    void suggestedCommandQuotesTheDirectory() {
+        var file = new ClusterFile(Path.of("my data"));
+        var cluster = new ProcessCluster(file, new ServerLauncher(directory, member -> Map.of()), System.out);
+
+        assertThat(cluster.command("stop")).endsWith("'my data'");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.client.Credentials;
 import io.raftkv.client.Get;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
@@ -102,6 +103,32 @@ class LocalClusterIT {
         assertThat(supervisor.send(List.of("faults"))).isEmpty();
     }
 
+    @Test
+    void serverIsRebuiltEvenIfClientsMustLogIn() throws Exception {
+        var root = new Credentials("root", "secret");
+        try (var anonymous = new KvClient(configOf(1).requestTimeout(Duration.ofMinutes(1)))) {
+            patiently().until(() -> anonymous.put("kept", "yes") != null);
+            anonymous.auth().addUser(root);
+            anonymous.auth().grantRole("root", "root");
+            anonymous.auth().enable();
+        }
+        try (var third = new KvClient(configOf(3).credentials(root.user(), "secret"));
+                var first = new KvClient(
+                        configOf(1).credentials(root.user(), "secret").requestTimeout(Duration.ofMinutes(1)))) {
+            try {
+                assertThat(cluster(0, "rebuild", "3")).contains("n3 is being rebuilt");
+                patiently().until(() -> third.get("kept").count() == 1);
+            } finally {
+                first.auth().disable();
+            }
+        }
+    }
+
+    @Test
+    void serversInOneProcessCannotBeDetached() throws Exception {
+        assertThat(cluster(2, "--detach", "--in-process")).contains("--detach does not work with --in-process");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             isolate n9           | there is no server
@@ -124,7 +151,11 @@ class LocalClusterIT {
     }
 
     private static KvClient clientOf(int server) {
-        return new KvClient(KvClientConfig.of("127.0.0.1:" + (BASE_PORT + 2 * (server - 1))));
+        return new KvClient(configOf(server));
+    }
+
+    private static KvClientConfig configOf(int server) {
+        return KvClientConfig.of("127.0.0.1:" + (BASE_PORT + 2 * (server - 1)));
     }
 
     private static String cluster(int status, String... arguments) throws Exception {

@@ -1,6 +1,7 @@
 package io.raftkv.server.localcluster.live;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.server.localcluster.live.History.Event;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,9 @@ public final class LiveTrace implements AutoCloseable {
     private final History history = new History();
     private final Set<BlockingQueue<String>> subscribers = new HashSet<>();
     private final Set<String> stopped = new HashSet<>();
+
+    /** By server, the term and index of its latest acknowledgement. */
+    private final Map<JsonElement, List<JsonElement>> acknowledged = new HashMap<>();
 
     /** Lines that were read, but may come after one that another server has not written yet. */
     private final List<TraceLine> early = new ArrayList<>();
@@ -100,7 +105,7 @@ public final class LiveTrace implements AutoCloseable {
         sentences.forEach(terminal);
         if (line.isState()) {
             stopped.remove(states.nameOf(line.server()));
-        } else if (line.isHeartbeat()) {
+        } else if (isSkipping ? line.isHeartbeat() : !showsFsync(line) && line.isHeartbeat()) {
             if (!isSkipping) {
                 send(json(Event.ofTrace(line.text())));
             }
@@ -114,6 +119,16 @@ public final class LiveTrace implements AutoCloseable {
             skipped++;
             sentences.forEach(sentence -> say(sentence, "skipped"));
         }
+    }
+
+    /** Whether a server acknowledges entries for the first time. Only that tells a page that they are on its disk. */
+    private boolean showsFsync(TraceLine line) {
+        return line.acceptance()
+                .map(accepted -> {
+                    var reached = List.of(accepted.get("term"), accepted.get("matchIndex"));
+                    return !reached.equals(acknowledged.put(accepted.get("from"), reached));
+                })
+                .orElse(false);
     }
 
     private void endSecond(long now) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.raftkv.raft.core.Rule;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -71,6 +72,14 @@ record TraceLine(String text) {
                 && !text.contains("\"grantedReads\"")
                 && !text.contains("\"kind\":\"Forwarded")
                 && !text.contains("VoteResponse\"");
+    }
+
+    /** The positive response to AppendEntries that arrives in this step, if one does. */
+    Optional<JsonObject> acceptance() {
+        return text.contains("\"message\":{\"kind\":\"AppendEntriesResponse.Accepted\"")
+                ? Optional.of(JsonParser.parseString("{" + between("\"message\":{", "}") + "}")
+                        .getAsJsonObject())
+                : Optional.empty();
     }
 
     /** The writes of one kind, such as {@code Truncate}, in this step. */

@@ -187,6 +187,22 @@ class LiveTraceTest {
     }
 
     @Test
+    void firstAcknowledgementOfAnEntryIsKeptBecauseItShowsTheFsync() throws IOException {
+        String accepted = """
+                {"kind":"Input.MessageReceived","message":{"kind":"AppendEntriesResponse.Accepted","from":%d,"to":1,\
+                "term":1,"round":0,"matchIndex":%d}}""";
+        for (int matchIndex : List.of(6, 6, 6, 7)) {
+            write(1, accepted.formatted(1, matchIndex), "", "", "}");
+            write(1, accepted.formatted(2, matchIndex), "\"FOLLOWER_MATCHES\"", "", "}");
+        }
+        trace.poll();
+
+        assertThat(trace.recording().lines())
+                .filteredOn(line -> line.contains("Accepted"))
+                .hasSize(4);
+    }
+
+    @Test
     void pageThatDoesNotReadLosesItsSubscription() throws IOException {
         var events = trace.subscribe();
         for (int i = events.remainingCapacity(); i >= 0; i--) {

@@ -98,6 +98,21 @@ class LiveClusterTest {
         assertThat(text("#logs")).contains("put color blue").doesNotContain("put color red");
     }
 
+    @Test
+    void pageThatOpensLaterShowsOldEntriesAsDurable() throws Exception {
+        choose(text(".server[data-role=LEADER] .name"), "durable", "yes");
+        click("[data-key=put]");
+        awaitText(".answers", "put durable yes → OK");
+        String areAllDurable =
+                "document.querySelector('#logs td.entry') && !document.querySelector('#logs td.unforced')";
+        await(areAllDurable);
+
+        browser.open(cluster("watch").strip());
+
+        awaitText("#logs", "put durable yes");
+        await(areAllDurable);
+    }
+
     /** Only printed, because it depends on the machine. The traces have the times of {@link System#nanoTime}. */
     private static void measureDelays() throws IOException {
         browser.evaluate("""
