@@ -47,7 +47,7 @@ class RecordingFiles {
         const bytes = await RecordingFiles.bytesOf(file.name, isCompressed ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream());
         const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : bytes[0] === 0xfe && bytes[1] === 0xff ? "utf-16be" : "utf-8";
         try {
-            return {name: file.name, text: new TextDecoder(encoding, {fatal: true}).decode(bytes)};
+            return {name: file.name, text: new TextDecoder(encoding, {fatal: true}).decode(bytes, {stream: true})}; // it may end within a character
         } catch {
             throw new UnreadableRecording(`${file.name}: expected text, but found other bytes: save the file as UTF-8`);
         }

@@ -176,7 +176,8 @@ final class CheckCommand extends Subcommand {
                 current = file;
                 trace.read(Path.of(file));
             }
-            return print(trace.check(limits().time()), Duration.ofNanos(System.nanoTime() - begun));
+            Duration left = limits().time().minusNanos(System.nanoTime() - begun);
+            return print(trace.check(left), Duration.ofNanos(System.nanoTime() - begun));
         } catch (IOException | InvalidPathException e) {
             err().println("jepsen-lite check: " + SavedRuns.reason(current, e));
         } catch (OutOfMemoryError e) {

@@ -83,6 +83,9 @@ public final class RaftTrace {
                     return result(Conclusion.VIOLATION, steps, Optional.of(violation(broken.get(), run, i)), notes);
                 }
             }
+            if (reading.isFlat()) { // the longer form never has commands for the entries of a start
+                guarantees.missingCommand().ifPresent(notes::add);
+            }
             hasLeader |= guarantees.hasLeader();
             hasCommitted |= guarantees.hasCommitted();
         }

@@ -65,6 +65,11 @@ final class Reading {
         }
     }
 
+    /** Whether the steps have whole states, and not only changes. */
+    boolean isFlat() {
+        return Boolean.TRUE.equals(isFlat);
+    }
+
     /** What was read, but not used. */
     List<String> notes() {
         return Stream.concat(notes.stream(), fields.notes().stream()).toList();

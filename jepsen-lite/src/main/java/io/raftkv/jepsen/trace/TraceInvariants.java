@@ -35,12 +35,13 @@ final class TraceInvariants {
     private final Map<String, TracedState> inHighestTerm = new HashMap<>();
     private final NavigableMap<Long, Leader> leaders = new TreeMap<>();
     private final Map<Position, Stored> stored = new HashMap<>();
-    private final Map<Long, Committed> committed = new HashMap<>();
+    private final NavigableMap<Long, Committed> committed = new TreeMap<>();
 
     /** The last entry that was committed up to each term. By Log Matching, a log with that entry has all before it. */
     private final NavigableMap<Long, Committed> committedByTerm = new TreeMap<>();
 
     private @Nullable String amnesia;
+    private @Nullable String missingCommand;
 
     /** Checks the next step of the server {@code id}. */
     Optional<Broken> check(String id, TracedState step) {
@@ -48,10 +49,13 @@ final class TraceInvariants {
         // Entries up to "kept" were checked in earlier steps, and those up to "wasCommitted" also as committed ones.
         long kept = before == null ? 0 : step.log().keptFrom(before.log());
         long wasCommitted = before == null ? 0 : Math.min(kept, before.commitIndex());
+        // Entries that a server keeps behind a new snapshot have a new predecessor.
+        boolean hasOtherSnapshot =
+                before != null && !before.log().start().equals(step.log().start());
         long term = highestTerm(id, step);
         return leads(id, step)
                 .or(() -> before == null ? Optional.empty() : onlyAppends(before, step, kept))
-                .or(() -> stores(step, kept))
+                .or(() -> stores(step, hasOtherSnapshot ? 0 : kept))
                 .or(() -> before == null ? Optional.empty() : compacts(before, step, term))
                 .or(() -> commits(step, wasCommitted, term));
     }
@@ -67,6 +71,11 @@ final class TraceInvariants {
     /** Names the first step in which a server has lost both its term and its log. */
     Optional<String> amnesia() {
         return Optional.ofNullable(amnesia);
+    }
+
+    /** Names the first step in which an entry lacks the command that it has in another step. */
+    Optional<String> missingCommand() {
+        return Optional.ofNullable(missingCommand);
     }
 
     /**
@@ -136,12 +145,22 @@ final class TraceInvariants {
                         "stores " + entry + " after an entry of term " + previous + ", but " + at(first.step())
                                 + " stores it after an entry of term " + first.previousTerm());
             }
+            if (first != null && (first.entry().command() == null) != (entry.command() == null)) {
+                noteMissingCommand(entry, entry.command() == null ? step : first.step());
+            }
             if (first == null || (first.entry().command() == null && entry.command() != null)) {
                 stored.put(position, new Stored(entry, previous, step));
             }
             previous = entry.term();
         }
         return Optional.empty();
+    }
+
+    private void noteMissingCommand(TracedLog.Entry entry, TracedState without) {
+        if (missingCommand == null) {
+            missingCommand = without.place() + ": " + without.server() + " has no command in entry " + entry.index()
+                    + ", unlike another line, so it was not compared: check that the server has not lost it";
+        }
     }
 
     /** A snapshot that ends at an entry of the server's own log commits all entries up to it, even in a single step. */
@@ -181,6 +200,14 @@ final class TraceInvariants {
                     commit.step(),
                     verb + entry + ", but " + at(first.step()) + " has committed " + first.entry());
         }
+        Committed other = first == null ? withTermOutOfOrder(entry) : null;
+        if (other != null) {
+            return broken(
+                    "State Machine Safety",
+                    commit.step(),
+                    verb + entry + ", but " + at(other.step()) + " has committed " + other.entry()
+                            + ", and the terms in a log never fall");
+        }
         // Later terms need a record only if they commit further, so that the indexes rise with the terms.
         var known = committedByTerm.floorEntry(commit.term());
         if (known != null && known.getValue().entry().index() >= entry.index()) {
@@ -194,6 +221,16 @@ final class TraceInvariants {
         return leaders.tailMap(commit.term(), false).values().stream()
                 .flatMap(leader -> has(leader.elected(), commit).stream())
                 .findFirst();
+    }
+
+    /** A committed entry that cannot be in one log with this one. That also reveals entries that a snapshot hides. */
+    private @Nullable Committed withTermOutOfOrder(TracedLog.Entry entry) {
+        var earlier = committed.lowerEntry(entry.index());
+        if (earlier != null && earlier.getValue().entry().term() > entry.term()) {
+            return earlier.getValue();
+        }
+        var later = committed.higherEntry(entry.index());
+        return later != null && later.getValue().entry().term() < entry.term() ? later.getValue() : null;
     }
 
     /** Leader Completeness. The leader of a later term has the entry even if it was elected before the commit. */

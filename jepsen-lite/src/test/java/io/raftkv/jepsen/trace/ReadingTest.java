@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.history.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
@@ -68,6 +70,15 @@ class ReadingTest {
                 .contains(
                         "f:2: the unknown field \"commit\" is ignored",
                         "f:3: the last line is incomplete and is ignored");
+    }
+
+    @Test
+    void lastLineMayEndWithinACharacter(@TempDir Path temporary) throws IOException {
+        byte[] whole = (LEADER + "{\"event\":\"\u00E9").getBytes(StandardCharsets.UTF_8);
+        var file = Files.write(temporary.resolve("cut"), Arrays.copyOf(whole, whole.length - 1));
+
+        assertThat(new RaftTrace().read(file).check(Duration.ofDays(1)).notes())
+                .contains(file + ":2: the last line is incomplete and is ignored");
     }
 
     @Test

@@ -59,6 +59,29 @@ class TraceInvariantsTest {
     }
 
     @Test
+    void entriesThatAreKeptBehindASnapshotMustFollowIt() throws IOException {
+        assertThat(violation(leader("a", 1, "1x 1y"), compacted(follower("a", 2, "1y"), 1, 2)))
+                .startsWith("f:2: a breaks Log Matching: it stores entry 2 of term 1 (\"y\") after an entry of term 2");
+    }
+
+    @Test
+    void snapshotCannotHideAnEntryOfALaterTermWhicheverLineComesFirst() throws IOException {
+        String commit = committed(follower("a", 2, "2x"), 1);
+        String snapshot = compacted(follower("b", 3, ""), 3, 1);
+        assertThat(violation(commit, snapshot)).contains("b breaks State Machine Safety", "never fall");
+        assertThat(violation(snapshot, commit)).contains("a breaks State Machine Safety", "never fall");
+    }
+
+    @Test
+    void commandThatOnlySomeLinesHaveIsPointedOut() throws IOException {
+        String without = follower("b", 1, "1x").replace("\"x\"", "null");
+        assertThat(check(committed(leader("a", 1, "1x"), 1), without).notes())
+                .singleElement()
+                .asString()
+                .startsWith("f:2: b has no command in entry 1");
+    }
+
+    @Test
     void deposedLeaderMayLackWhatALaterTermHasCommitted() throws IOException {
         assertGood(committed(leader("a", 4, "1x 4y"), 2), leader("b", 3, ""), leader("b", 3, "3z"));
     }

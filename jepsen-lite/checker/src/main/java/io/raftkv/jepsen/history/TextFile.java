@@ -49,7 +49,8 @@ public final class TextFile {
     }
 
     /**
-     * Reads a file that has at most this many megabytes, also when it is decompressed.
+     * Reads a file that has at most this many megabytes, also when it is decompressed. Its writer may have been killed, so
+     * an incomplete last character becomes U+FFFD.
      *
      * @throws HistoryFormatException if it is not text; the message names the line
      * @throws IOException if it cannot be read, or is larger
@@ -70,10 +71,14 @@ public final class TextFile {
         if (bytes.length > most) {
             throw new IOException(name + ": has more than " + megabytes + " MB, which is the limit");
         }
-        return decode(name, bytes);
+        return decode(name, bytes, true);
     }
 
     static String decode(String name, byte[] bytes) throws IOException {
+        return decode(name, bytes, false);
+    }
+
+    private static String decode(String name, byte[] bytes, boolean mayBeCutOff) throws IOException {
         if (startsWith(bytes, 0x1F, 0x8B)) {
             return decode(name, decompressed(name, bytes, Integer.MAX_VALUE));
         }
@@ -83,7 +88,10 @@ public final class TextFile {
                 : startsWith(bytes, 0xFE, 0xFF) ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
         var in = ByteBuffer.wrap(bytes);
         var out = CharBuffer.allocate(bytes.length + 1);
-        CoderResult result = charset.newDecoder().decode(in, out, true);
+        CoderResult result = charset.newDecoder().decode(in, out, !mayBeCutOff);
+        if (!result.isError() && in.hasRemaining()) {
+            out.put('\uFFFD'); // the file ends within a character, so its last line is incomplete
+        }
         String text = out.flip().toString();
         if (result.isError()) {
             int line = 1 + Math.toIntExact(text.chars().filter(c -> c == '\n').count());
@@ -108,7 +116,9 @@ public final class TextFile {
     private static byte[] decompressed(String name, byte[] bytes, int most) throws IOException {
         try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
             return in.readNBytes(most);
-        } catch (ZipException | EOFException damaged) {
+        } catch (EOFException cut) {
+            throw new IOException(name + ": is compressed by gzip, but ends too early", cut);
+        } catch (ZipException damaged) {
             throw new IOException(name + ": is compressed by gzip, but damaged: " + damaged.getMessage(), damaged);
         }
     }
