@@ -125,7 +125,7 @@ public record EventLoops(EventLoopGroup acceptors, EventLoopGroup workers) {
 
     /**
      * Closes all sockets and stops the threads. Returns when they have stopped, and so when the ports are free, even if the
-     * caller is interrupted. Gives up on a thread after 5 s. Must not be called by these threads.
+     * caller is interrupted. Gives up after 5 s for each group. Must not be called by these threads.
      */
     public void close() {
         Stream.of(acceptors, workers).distinct().forEach(group -> group.forEach(EventLoops::closeSockets));

@@ -145,10 +145,11 @@ final class DiskSpace {
         return raft.isLeader() && message.term() == raft.currentTerm();
     }
 
-    /** Why a leader has refused a proposal for lack of room, on a disk or among its uncommitted entries. */
-    RaftException refusal() {
-        return takesWrites()
-                ? new RaftException.Overloaded("the leader has too many uncommitted entries; try again later")
+    /** Why a leader has refused a command for lack of room. One that may use the reserve is worth another try. */
+    RaftException refusal(ByteBuffer command) {
+        return takes(command)
+                ? new RaftException.Overloaded("the leader has too many uncommitted entries"
+                        + (takesWrites() ? "" : ", or no room") + "; try again later")
                 : new RaftException.DiskFull(describe());
     }
 

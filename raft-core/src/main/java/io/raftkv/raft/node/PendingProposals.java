@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +129,7 @@ final class PendingProposals<R> {
      * The proposal was refused, so it is in no log and never will be. It waits for another leader, or fails with
      * {@code noRoom} if the leader has no room for it.
      */
-    void refuse(long number, Refusal refusal, long now, Supplier<RaftException> noRoom) {
+    void refuse(long number, Refusal refusal, long now, Function<ByteBuffer, RaftException> noRoom) {
         Pending<R> refused = handed.remove(number);
         if (refused == null) {
             return;
@@ -138,7 +139,7 @@ final class PendingProposals<R> {
                 held.add(refused);
                 retryAt = now + retryNanos;
             }
-            case TOO_MANY_UNCOMMITTED -> fail(refused, noRoom.get());
+            case TOO_MANY_UNCOMMITTED -> fail(refused, noRoom.apply(refused.payload()));
             case CHANGE_IN_PROGRESS, LEADER_NOT_READY, QUORUM_WOULD_BE_LOST, LEARNER_NOT_READY, IMPOSSIBLE_CHANGE ->
                 throw new IllegalArgumentException(refusal + " applies only to membership changes");
         }

@@ -7,13 +7,14 @@ import io.raftkv.raft.core.Refusal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of a proposal until it is applied or fails. */
 class PendingProposalsTest {
 
-    private static final Supplier<RaftException> NO_ROOM = () -> new RaftException.Overloaded("no room");
+    private static final Function<ByteBuffer, RaftException> NO_ROOM =
+            command -> new RaftException.Overloaded("no room");
     private static final long TIMEOUT = 1_000;
     private static final long RETRY = 10;
 

@@ -138,10 +138,12 @@ class FullDiskTest {
     @Test
     void lateCopyOfARefusedWriteIsNotTakenWhenThereIsRoomAgain() {
         var cluster = cluster(5);
+        List<Long> refused = observeRefusals(cluster);
         Parcel forward = holdForwardedWrite(cluster);
         fillAllFollowersButTheLast(cluster);
         cluster.network().deliverCopy(forward);
         simulation.runFor(Duration.ofSeconds(1));
+        assertThat(refused).hasSize(1);
         cluster.ids().forEach(id -> cluster.disk(id).repair());
         simulation.runFor(Duration.ofSeconds(3));
 
@@ -157,18 +159,62 @@ class FullDiskTest {
         Parcel forward = holdForwardedWrite(cluster);
         cluster.network().deliverCopy(forward);
         fillAllFollowersButTheLast(cluster);
-        var refused = new ArrayList<Long>();
-        cluster.network().observe((parcel, arrival) -> {
-            if (parcel instanceof Parcel.OfMessage(ProposalsRefused refusal)) {
-                refused.addAll(refusal.numbers());
-            }
-        });
+        List<Long> refused = observeRefusals(cluster);
 
         cluster.network().deliver(forward);
         simulation.runFor(Duration.ofSeconds(1));
 
         assertThat(journals.get(forward.to()).commandIds()).containsExactly(WRITE);
         assertThat(refused).isEmpty();
+    }
+
+    @Test
+    void restartedLeaderRefusesNoCopyOfWhatItMayHaveTakenBefore() {
+        var cluster = cluster(5);
+        Parcel forward = holdForwardedWrite(cluster);
+        cluster.network().deliverCopy(forward);
+        simulation.runFor(Duration.ofSeconds(1));
+        cluster.crash(forward.to());
+        cluster.disk(forward.to()).leaveRoomFor(RESERVE_BYTES / 2);
+        cluster.restart(forward.to());
+        simulation.runFor(Duration.ofSeconds(5));
+        List<Long> refused = observeRefusals(cluster);
+
+        cluster.network().deliver(forward);
+        simulation.runFor(Duration.ofSeconds(1));
+
+        assertThat(refused).isEmpty();
+    }
+
+    @Test
+    void busyLeaderIsNoFullDiskForWhatMakesRoom() {
+        var cluster = cluster(3);
+        long follower = followersOf(cluster).getLast();
+        cluster.disk(follower).leaveRoomFor(RESERVE_BYTES / 2);
+        simulation.runFor(Duration.ofSeconds(2));
+        cluster.network().hold(FullDiskTest::isForward);
+        CompletableFuture<Long> makesRoom = cluster.node(follower).propose(command(MAKES_ROOM));
+        simulation.runFor(Duration.ofMillis(100));
+        var sent = (ForwardedProposals)
+                ((Parcel.OfMessage) cluster.network().held().getFirst()).message();
+
+        var numbers = List.of(sent.proposals().getFirst().number());
+        cluster.network()
+                .send(new Parcel.OfMessage(
+                        new ProposalsRefused(sent.to(), follower, sent.term(), numbers, Refusal.TOO_MANY_UNCOMMITTED)));
+        simulation.runFor(Duration.ofMillis(100));
+
+        assertThat(makesRoom.exceptionNow()).isInstanceOf(RaftException.Overloaded.class);
+    }
+
+    private static List<Long> observeRefusals(SimulatedCluster<Long> cluster) {
+        var refused = new ArrayList<Long>();
+        cluster.network().observe((parcel, arrival) -> {
+            if (parcel instanceof Parcel.OfMessage(ProposalsRefused refusal)) {
+                refused.addAll(refusal.numbers());
+            }
+        });
+        return refused;
     }
 
     private Parcel holdForwardedWrite(SimulatedCluster<Long> cluster) {
