@@ -64,7 +64,7 @@ final class ClusterEvents {
                 tellNewLines();
                 if (state.process(member).equals(Optional.of(watched))
                         && (supervisor == null || !supervisor.explainsEndOf(member))
-                        // The supervisor has waited for a restart that was under way.
+                        // explainsEndOf waits for a restart in progress, so the file may have changed.
                         && cluster.state().process(member).equals(Optional.of(watched))) {
                     out.println(member.name() + " died (pid " + watched.pid() + "); its last line: "
                             + Objects.requireNonNull(logs.get(member)).lastLine());

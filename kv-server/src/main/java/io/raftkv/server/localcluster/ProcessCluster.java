@@ -4,7 +4,6 @@ import io.raftkv.common.ShellWords;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
-import io.raftkv.server.members.Pause;
 import io.raftkv.server.members.PeerClient;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -20,10 +19,6 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
     static final String DEFAULT_DIRECTORY = "raft-kv.data";
 
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
-
-    /** Long enough for an election in slow motion. */
-    private static final Duration SURVEY_PATIENCE = Duration.ofSeconds(20);
-
     private static final Set<String> ROLES = Set.of("leader", "follower");
 
     /**
@@ -197,20 +192,19 @@ record ProcessCluster(ClusterFile file, ServerLauncher launcher, PrintStream out
                     member.name() + " is the only server, so there is no other copy of its data");
         }
         var peers = new PeerClient(new PeerSecurity.Plaintext());
-        long deadline = System.nanoTime() + SURVEY_PATIENCE.toNanos();
-        do {
-            var answer = peers.confirmedSurvey(others).values().stream().findFirst();
-            if (answer.isPresent()) {
-                return answer.get().getMembersList().stream()
-                        .filter(listed -> listed.getPeerUrlsList().contains(member.peerUrl()))
-                        .findFirst()
-                        .orElseThrow(() -> new StartRefusedException(member.name() + " is not a member of the cluster"))
-                        .getId();
-            }
-            Pause.of(Duration.ofMillis(100)).join();
-        } while (System.nanoTime() - deadline < 0);
-        throw new StartRefusedException("could not ask the other servers for the id of " + member.name()
-                + ", because they have no leader; see " + command("status"));
+        // Over slow links, or during an election, no majority confirms a list in time.
+        var confirmed = peers.confirmedSurvey(others);
+        var answers = confirmed.isEmpty() ? peers.survey(others) : confirmed;
+        if (answers.isEmpty()) {
+            throw new StartRefusedException(
+                    "no other server answers with the id of " + member.name() + "; see " + command("status"));
+        }
+        return answers.values().stream()
+                .flatMap(answer -> answer.getMembersList().stream())
+                .filter(listed -> listed.getPeerUrlsList().contains(member.peerUrl()))
+                .findFirst()
+                .orElseThrow(() -> new StartRefusedException(member.name() + " is not a member of the cluster"))
+                .getId();
     }
 
     private LocalProcess startAgain(String name, String... moreFlags) {
