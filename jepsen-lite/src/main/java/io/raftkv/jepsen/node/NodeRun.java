@@ -43,8 +43,6 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     /** Both limits grow by this many times the mean latency. */
     private static final int HOPS = 100;
 
-    private static final int CONFIRMATIONS = 3;
-
     private static final int LINES_OF_LOG = 10;
 
     /** How the runtimes of Go, Rust, Java and JavaScript begin the report of a crash, which a long stack trace follows. */
@@ -220,9 +218,9 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         }
     }
 
-    /** Only the last answers count, and they are asked for until they are right. So they must not be right by chance. */
     private void confirmAgreement() {
-        for (int i = 0; i < CONFIRMATIONS && checked() instanceof Verdict.Valid; i++) {
+        for (int i = 0; i < NodeWorkload.CONFIRMATIONS && checked() instanceof Verdict.Valid; i++) {
+            events.excusePause();
             clients.readFinally();
             runUntil(clients::areIdle);
         }

@@ -28,6 +28,12 @@ public interface NodeWorkload {
      */
     int FINAL_TRIES = 5;
 
+    /**
+     * How often nodes that {@linkplain #converges converge} are asked again when their answers are right. Only the last answers
+     * count, and nodes are asked until these are right, so they must not be right by chance.
+     */
+    int CONFIRMATIONS = 3;
+
     NodeRequest next(Turn turn);
 
     /** The request of a client that only reads. Workloads in which a stale read proves nothing make their usual one. */

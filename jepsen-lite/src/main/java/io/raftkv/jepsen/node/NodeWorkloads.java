@@ -112,7 +112,7 @@ public final class NodeWorkloads {
         int all;
         int successes;
 
-        /** Requests of {@code cas} that did not find their value, as four in five should not. */
+        /** Requests of {@code cas} that did not find their key or value, as most should not. */
         int mismatches;
 
         void add(@Nullable Event end) {

@@ -309,7 +309,7 @@ final class SystemRun implements World, Retelling {
                     .orElseGet(() -> readFinally(readers));
         });
         long end = now() + TO_CONVERGE.toNanos();
-        while (objection.isEmpty() && workload.converges() && now() < end && !(check() instanceof Verdict.Valid)) {
+        while (objection.isEmpty() && workload.converges() && !haveAgreed(readers) && now() < end) {
             ProcessRecovery.pause(BETWEEN_ROUNDS);
             var unused = readFinally(readers);
         }
@@ -325,6 +325,13 @@ final class SystemRun implements World, Retelling {
                         ? new Verdict.Valid("no server ended by itself")
                         : new Verdict.Invalid(exits.getFirst())));
         findings.add(new Finding(SystemWorld.FAULTS, timer.verdict(faults.summary())));
+    }
+
+    private boolean haveAgreed(List<ClientProcess> readers) {
+        for (int i = 0; i < NodeWorkload.CONFIRMATIONS && check() instanceof Verdict.Valid; i++) {
+            var unused = readFinally(readers);
+        }
+        return check() instanceof Verdict.Valid;
     }
 
     /** If writes never worked, the client is the likely cause, and the faults are not. */
