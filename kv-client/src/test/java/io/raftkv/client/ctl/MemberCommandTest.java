@@ -55,6 +55,7 @@ class MemberCommandTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private long leader = 0xa1L;
+    private Member listed = FIRST;
     private Server server;
 
     @BeforeEach
@@ -181,6 +182,14 @@ class MemberCommandTest {
         assertThat(asked).isEmpty();
     }
 
+    @Test
+    void commandForAllMembersFailsIfOneCannotBeAddressed() {
+        listed = FIRST.toBuilder().addClientURLs("http://no such host:port").build();
+
+        assertThat(run("endpoint", "status", "--cluster")).isNotZero();
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("cannot use the client URL of member a1");
+    }
+
     private int run(String... arguments) {
         var all = new ArrayList<>(List.of(arguments));
         all.add("--endpoints=127.0.0.1:" + server.getPort());
@@ -200,7 +209,7 @@ class MemberCommandTest {
     private final class Cluster extends ClusterGrpc.ClusterImplBase {
         @Override
         public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
-            observer.onNext(MemberListResponse.newBuilder().addMembers(FIRST).build());
+            observer.onNext(MemberListResponse.newBuilder().addMembers(listed).build());
             observer.onCompleted();
         }
 

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.client.proto.authpb.Permission;
+import io.raftkv.client.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.raftkv.client.proto.etcdserverpb.Compare;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeRequest;
 import io.raftkv.client.proto.etcdserverpb.DeleteRangeResponse;
@@ -55,6 +57,19 @@ class AuditLogTest {
                 .asString()
                 .contains("'Range'");
         assertThat(recorded("all", List.of(), calls)).hasSize(3);
+    }
+
+    @Test
+    void grantNamesItsTypeEvenIfThatIsTheDefault() throws IOException {
+        var grant = AuthRoleGrantPermissionRequest.newBuilder()
+                .setName("readers")
+                .setPerm(Permission.newBuilder().setPermType(Permission.Type.READ))
+                .build();
+
+        assertThat(recorded("changes", List.of(), call("RoleGrantPermission", grant)))
+                .singleElement()
+                .asString()
+                .contains("'permType':'READ'");
     }
 
     @Test

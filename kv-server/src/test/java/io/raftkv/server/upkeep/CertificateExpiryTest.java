@@ -2,9 +2,11 @@ package io.raftkv.server.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.raft.tls.Identity;
 import io.raftkv.raft.tls.SelfSigned;
+import io.raftkv.server.LoggedLines;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
 import java.io.PrintWriter;
@@ -70,6 +72,28 @@ class CertificateExpiryTest {
 
         Files.writeString(authority, Files.readString(authority) + Files.readString(file));
         assertThat(files.problem()).isEmpty();
+    }
+
+    @Test
+    void filesThatBecomeUnusableAreLoggedOnce() throws Exception {
+        var file = directory.resolve("server.crt");
+        var key = directory.resolve("server.key");
+        certificate(Duration.ofDays(1)).write(file, key);
+        var expiry = new CertificateExpiry(config(file, key));
+        try (var log = new LoggedLines(CertificateExpiry.class, Level.WARN)) {
+            assertThat(expiry.checkFiles()).isTrue();
+            assertThat(log.lines()).isEmpty();
+
+            Files.delete(key);
+            expiry.checkFiles();
+            expiry.checkFiles();
+
+            assertThat(log.lines())
+                    .filteredOn(line -> line.contains(key.toString()))
+                    .singleElement()
+                    .asString()
+                    .startsWith("fix the TLS files");
+        }
     }
 
     @Test
