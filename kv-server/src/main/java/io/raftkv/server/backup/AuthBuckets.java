@@ -72,7 +72,7 @@ public final class AuthBuckets {
                         StoredUser.newBuilder().setUser(read).setSince(current).build());
             }
             for (var role : roles.entrySet()) {
-                storedRoles.put(role.getKey(), Role.parseFrom(role.getValue()));
+                storedRoles.put(role.getKey(), withoutEmptyKeys(Role.parseFrom(role.getValue())));
             }
         } catch (InvalidProtocolBufferException e) {
             throw new DamagedFileException("a user or a role cannot be decoded");
@@ -85,5 +85,16 @@ public final class AuthBuckets {
                         .build(),
                 storedUsers,
                 storedRoles);
+    }
+
+    /** etcd 3.4 stores a permission with an empty key, but allows nothing with it. Here it would begin at the first key. */
+    private static Role withoutEmptyKeys(Role role) {
+        var effective = role.getKeyPermissionList().stream()
+                .filter(permission -> !permission.getKey().isEmpty())
+                .toList();
+        return role.toBuilder()
+                .clearKeyPermission()
+                .addAllKeyPermission(effective)
+                .build();
     }
 }
