@@ -15,6 +15,7 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -194,11 +195,8 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                 .plus(program.latency().mean().multipliedBy(HOPS));
         for (int round = 1; ; round++) {
             boolean isLast = events.now() - begun >= allowed.toNanos();
-            List<Node> answered = clients.readFinally();
-            runUntil(clients::areIdle);
-            if (workload.converges() && answered.size() == nodes.size()) {
-                confirmAgreement();
-            }
+            List<Node> first = readFinally();
+            List<Node> answered = workload.converges() && first.size() == nodes.size() ? confirm(first) : first;
             // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
             boolean needsAll = workload.converges() || (round == 1 && !isLast);
             boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
@@ -218,12 +216,24 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         }
     }
 
-    private void confirmAgreement() {
-        for (int i = 0; i < NodeWorkload.CONFIRMATIONS && checked() instanceof Verdict.Valid; i++) {
+    /** Sends the final requests once, and returns the nodes that have answered all of them. */
+    private List<Node> readFinally() {
+        List<Node> answered = clients.readFinally();
+        runUntil(clients::areIdle);
+        return answered;
+    }
+
+    /** Asks again while the answers are right. A node that answers none of these requests has confirmed nothing. */
+    private List<Node> confirm(List<Node> answered) {
+        var again = new HashSet<Node>();
+        for (int i = 0; i < NodeWorkload.CONFIRMATIONS; i++) {
+            if (!(checked() instanceof Verdict.Valid)) {
+                return answered;
+            }
             events.excusePause();
-            clients.readFinally();
-            runUntil(clients::areIdle);
+            again.addAll(readFinally());
         }
+        return answered.stream().filter(again::contains).toList();
     }
 
     /** The verdict on the history so far, which is computed once for each length. */

@@ -77,6 +77,7 @@ class WrongProgramsTest {
             g-counter       | counts-twice      | the additions give
             g-counter       | denies-effect     | the additions give
             g-counter       | is-rarely-right   | the additions give
+            g-counter       | refuses-to-confirm | did not answer the final requests
             pn-counter      | loses             | the additions give
             lin-kv          | stale             | linearizable
             lin-kv          | ignores-from      | linearizable

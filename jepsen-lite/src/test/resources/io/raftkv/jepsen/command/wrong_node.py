@@ -9,7 +9,7 @@ import sys
 WORKLOAD, MISTAKE = sys.argv[1:3]
 requests = 0
 elements, values, logs, committed, total = [], {}, {}, {}, 0
-others = []
+others, clients = [], []
 
 
 class Refused(Exception):
@@ -18,6 +18,12 @@ class Refused(Exception):
 
 def wrong(name, every=7):
     return MISTAKE == name and requests % every == 0
+
+
+def refuses_to_confirm(client):
+    """The client of the final reads comes after the five that work. It gets one answer."""
+    clients.append(client)
+    return MISTAKE == "refuses-to-confirm" and int(client[1:]) > 5 and clients.count(client) > 1
 
 
 def send(src, dest, body):
@@ -130,7 +136,7 @@ for line in sys.stdin:
     elif body["type"] not in ("tick", "topology"):
         requests += 1
         try:
-            if MISTAKE == "refuses-" + body["type"]:
+            if MISTAKE == "refuses-" + body["type"] or refuses_to_confirm(message["src"]):
                 raise Refused(11)
             answer.update(serve(body, message["dest"]))
             if wrong("denies-effect") and requests < 300:
