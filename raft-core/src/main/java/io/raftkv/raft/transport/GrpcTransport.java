@@ -181,8 +181,8 @@ public final class GrpcTransport implements SharedTransport {
     }
 
     /**
-     * Stops sending and receiving. Returns when the threads have stopped, in less than a second. Must not be called by
-     * these threads.
+     * Stops sending and receiving. Returns when the threads have stopped, in less than a second, or after some seconds if
+     * a receiver blocks one. Must not be called by these threads.
      */
     @Override
     public void close() {

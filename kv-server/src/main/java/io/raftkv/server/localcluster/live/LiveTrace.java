@@ -105,7 +105,7 @@ public final class LiveTrace implements AutoCloseable {
         sentences.forEach(terminal);
         if (line.isState()) {
             stopped.remove(states.nameOf(line.server()));
-        } else if (isSkipping ? line.isHeartbeat() : !showsFsync(line) && line.isHeartbeat()) {
+        } else if (isRoutine(line)) {
             if (!isSkipping) {
                 send(json(Event.ofTrace(line.text())));
             }
@@ -119,6 +119,11 @@ public final class LiveTrace implements AutoCloseable {
             skipped++;
             sentences.forEach(sentence -> say(sentence, "skipped"));
         }
+    }
+
+    /** While steps are skipped, acknowledgements are not parsed, because there are too many. */
+    private boolean isRoutine(TraceLine line) {
+        return (isSkipping || !showsFsync(line)) && line.isHeartbeat();
     }
 
     /** Whether a server acknowledges entries for the first time. Only that tells a page that they are on its disk. */
