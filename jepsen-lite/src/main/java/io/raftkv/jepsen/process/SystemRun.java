@@ -308,16 +308,7 @@ final class SystemRun implements World, Retelling {
                     .findFirst()
                     .orElseGet(() -> readFinally(readers));
         });
-        long end = now() + TO_CONVERGE.toNanos();
-        while (objection.isEmpty() && workload.converges() && !haveAgreed(readers) && now() < end) {
-            ProcessRecovery.pause(BETWEEN_ROUNDS);
-            var unused = readFinally(readers);
-        }
-        findings.add(new Finding(
-                "recovery",
-                objection.isEmpty()
-                        ? new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded")
-                        : notRecovered(objection)));
+        findings.add(new Finding("recovery", objection.isEmpty() ? converge(readers) : notRecovered(objection)));
         var exits = servers.unexpectedExits();
         findings.add(new Finding(
                 "processes",
@@ -327,11 +318,31 @@ final class SystemRun implements World, Retelling {
         findings.add(new Finding(SystemWorld.FAULTS, timer.verdict(faults.summary())));
     }
 
-    private boolean haveAgreed(List<ClientProcess> readers) {
-        for (int i = 0; i < NodeWorkload.CONFIRMATIONS && check() instanceof Verdict.Valid; i++) {
+    /** Repeats the final reads of sets and counters until they are right and confirmed. The checker judges wrong ones. */
+    private Verdict converge(List<ClientProcess> readers) {
+        long end = now() + TO_CONVERGE.toNanos();
+        while (workload.converges()) {
+            String silence = confirm(readers);
+            boolean isLast = now() >= end;
+            if (silence.isEmpty() && (isLast || check() instanceof Verdict.Valid)) {
+                break;
+            }
+            if (isLast) {
+                return new Verdict.Invalid("the final reads were right once, but " + silence);
+            }
+            ProcessRecovery.pause(BETWEEN_ROUNDS);
             var unused = readFinally(readers);
         }
-        return check() instanceof Verdict.Valid;
+        return new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded");
+    }
+
+    /** Asks again while the answers are right. Returns the reason if none of these rounds was answered. */
+    private String confirm(List<ClientProcess> readers) {
+        var objections = new ArrayList<String>();
+        while (objections.size() < NodeWorkload.CONFIRMATIONS && check() instanceof Verdict.Valid) {
+            objections.add(readFinally(readers));
+        }
+        return objections.isEmpty() || objections.contains("") ? "" : objections.getLast();
     }
 
     /** If writes never worked, the client is the likely cause, and the faults are not. */

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -195,6 +196,40 @@ class SystemIT {
         assertThatThrownBy(test::run)
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll("not linearizable", "index.html");
+    }
+
+    @Test
+    void aSystemThatIsRightOnceAndThenRefusesAllReadsHasNotRecovered() throws IOException {
+        Path file = system(CLIENT, "");
+        Files.writeString(file, Files.readString(file).replace("lin-kv", "g-counter"));
+        var counter = new RationedCounter();
+        var test = SystemTest.of(file)
+                .client(server -> {
+                    var client = new Object();
+                    return request -> counter.answer(client, request);
+                })
+                .nemesis("none")
+                .time(Duration.ofSeconds(3))
+                .report(directory.resolve("report"));
+
+        assertThatThrownBy(test::run).isInstanceOf(AssertionError.class).hasMessageContaining("were right once, but");
+    }
+
+    /** After an addition, each client may read twice: that is enough for one final read and the next probe. */
+    private static final class RationedCounter {
+        private final Map<Object, Integer> reads = new HashMap<>();
+        private long value;
+
+        synchronized Map<String, Object> answer(Object client, Map<String, Object> request) {
+            if (request.get("delta") instanceof Number delta) {
+                value += delta.longValue();
+                reads.clear();
+                return Map.of("type", "ok");
+            }
+            return reads.merge(client, 1, Integer::sum) <= 2
+                    ? Map.of("type", "ok", "value", value)
+                    : Map.of("type", "fail");
+        }
     }
 
     @SuppressWarnings("unchecked")
