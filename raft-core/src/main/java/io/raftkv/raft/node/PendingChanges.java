@@ -71,7 +71,7 @@ final class PendingChanges {
                 "too few voters would be alive after the change; start them first, or force the change";
             case LEARNER_NOT_READY -> "the learner has not caught up with the leader yet; try again later";
             case IMPOSSIBLE_CHANGE ->
-                "the change does not fit the current members; add only a non-member, and change only a member";
+                "the change does not fit the current members; add only a non-member, change only a member, and keep a voter";
         };
     }
 

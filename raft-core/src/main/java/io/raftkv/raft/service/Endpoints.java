@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The servers that a client knows, and its connections to them. An attempt goes to the leader if that is known, and after a
@@ -37,19 +38,37 @@ final class Endpoints {
     /** How long an attempt may take. It doubles after each timeout, so that a slow request still gets its answer. */
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
 
+    /** A last attempt with less time would turn a clear refusal into an unknown outcome. */
+    private static final Duration LEAST_PATIENCE = Duration.ofMillis(500);
+
+    /** For this long, attempts share the failure of a connection, so that many requests do not cause as many connections. */
+    private static final Duration BETWEEN_CONNECTIONS = Duration.ofMillis(50);
+
     /** For this long, a leader that could not be reached is not preferred. Followers forward to it. */
     private static final Duration AVOIDANCE = Duration.ofSeconds(10);
 
     private static final Duration CLOSING = Duration.ofSeconds(1);
 
+    /**
+     * The latest failure of an address.
+     *
+     * @param notConnected why there was no connection; null if there may have been one
+     */
+    private record Outage(long atNanos, @Nullable String notConnected) {
+        boolean isWithin(Duration time) {
+            return System.nanoTime() - atNanos < time.toNanos();
+        }
+    }
+
     private final long clusterId;
     private final PeerChannels connector;
     private final List<String> given;
     private final long maxPatienceNanos;
+    private final boolean isPlaintext;
 
     // All fields below are guarded by this object's lock.
     private final Map<String, ManagedChannel> channels = new HashMap<>();
-    private final Map<String, Long> unreachableAt = new HashMap<>();
+    private final Map<String, Outage> outages = new HashMap<>();
 
     /** The addresses that have refused this client as such since the last answer. */
     private final Set<String> refusing = new HashSet<>();
@@ -72,6 +91,7 @@ final class Endpoints {
         this.connector = new PeerChannels(security);
         this.given = each(addresses).toList();
         this.maxPatienceNanos = timeout.toNanos();
+        this.isPlaintext = security instanceof PeerSecurity.Plaintext;
         this.known = given;
         this.current = given.getFirst();
     }
@@ -88,8 +108,9 @@ final class Endpoints {
      * Makes one attempt. Virtual threads complete the future.
      *
      * @param minPatience how long the server may need, if that is longer than for most requests
+     * @param timeLeft of the whole request
      */
-    CompletableFuture<ClientResponse> call(ClientRequest.Builder request, Duration minPatience) {
+    CompletableFuture<ClientResponse> call(ClientRequest.Builder request, Duration minPatience, Duration timeLeft) {
         String address;
         ManagedChannel channel;
         long patience;
@@ -98,10 +119,16 @@ final class Endpoints {
                 return CompletableFuture.failedFuture(new RaftException.Stopped("the client is closed"));
             }
             address = current;
+            Outage outage = outages.get(address);
+            if (outage != null && outage.notConnected() != null && outage.isWithin(BETWEEN_CONNECTIONS)) {
+                leave(address);
+                return CompletableFuture.failedFuture(unreachable(outage.notConnected()));
+            }
             channel = channels.computeIfAbsent(
                     address,
                     same -> connector.openLasting(Addresses.parse(address).getFirst(), WINDOW_BYTES));
-            patience = Math.min(maxPatienceNanos, Math.max(patienceNanos, minPatience.toNanos()));
+            long allowed = Math.min(maxPatienceNanos, Math.max(timeLeft.toNanos(), LEAST_PATIENCE.toNanos()));
+            patience = Math.min(allowed, Math.max(patienceNanos, minPatience.toNanos()));
         }
         var options = CallOptions.DEFAULT
                 .withDeadlineAfter(patience, TimeUnit.NANOSECONDS)
@@ -151,7 +178,7 @@ final class Endpoints {
 
     private synchronized void answered(String address, ClientResponse response) {
         refusing.clear();
-        unreachableAt.remove(address);
+        outages.remove(address);
         // Not at once, or quick requests would keep a slow one from ever getting enough time.
         if (System.nanoTime() - lastTimeout > maxPatienceNanos) {
             patienceNanos = FIRST_PATIENCE.toNanos();
@@ -161,7 +188,7 @@ final class Endpoints {
                 .toList();
         if (!members.isEmpty()) {
             known = Stream.concat(given.stream(), members.stream()).distinct().toList();
-            unreachableAt.keySet().retainAll(known);
+            outages.keySet().retainAll(known);
             channels.forEach((other, channel) -> {
                 if (!known.contains(other)) {
                     channel.shutdown();
@@ -188,8 +215,8 @@ final class Endpoints {
     }
 
     private boolean isAvoided(String address) {
-        Long since = unreachableAt.get(address);
-        return since != null && System.nanoTime() - since < AVOIDANCE.toNanos();
+        Outage outage = outages.get(address);
+        return outage != null && outage.isWithin(AVOIDANCE);
     }
 
     /** Only the first of many calls that fail together moves on, or they could end at the same server again. */
@@ -202,15 +229,19 @@ final class Endpoints {
     /** Says whether the attempt may have had an effect, and whether another one can help. */
     private synchronized RuntimeException failed(String address, long patience, Status status) {
         Throwable cause = status.getCause();
-        String reason = address + ": " + (cause == null ? status.getDescription() : Addresses.reason(cause));
+        String reason = address + ": " + explain(status, patience);
         if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && reason.contains("maximum size")) {
             return new IllegalArgumentException(reason);
         }
         leave(address);
-        unreachableAt.put(address, System.nanoTime());
-        ManagedChannel channel = channels.get(address);
-        if (channel != null && !isClosed) {
-            channel.resetConnectBackoff(); // the client has its own, and gRPC's grows to two minutes
+        boolean isNotConnected = cause instanceof ConnectException || cause instanceof UnknownHostException;
+        Outage former = outages.get(address);
+        if (former == null || !former.isWithin(BETWEEN_CONNECTIONS)) {
+            outages.put(address, new Outage(System.nanoTime(), isNotConnected ? reason : null));
+            ManagedChannel channel = channels.get(address);
+            if (channel != null && !isClosed) {
+                channel.resetConnectBackoff(); // the client has its own, and gRPC's grows to two minutes
+            }
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             patienceNanos = Math.max(patienceNanos, 2 * patience);
@@ -222,10 +253,25 @@ final class Endpoints {
         if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
             return refused(address, reason);
         }
-        return cause instanceof ConnectException || cause instanceof UnknownHostException
-                ? new RaftException.NoLeader(
-                        "no server can be reached; check the addresses. The last one was " + reason)
-                : new RaftException.OutcomeUnknown(reason);
+        return isNotConnected ? unreachable(reason) : new RaftException.OutcomeUnknown(reason);
+    }
+
+    private static RaftException unreachable(String reason) {
+        return new RaftException.NoLeader("no server can be reached; check the addresses. The last one was " + reason);
+    }
+
+    private String explain(Status status, long patience) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "timed out after " + TimeUnit.NANOSECONDS.toMillis(patience)
+                    + " ms; check that a majority of the servers runs";
+        }
+        Throwable cause = status.getCause();
+        if (cause != null) {
+            return Addresses.reason(cause);
+        }
+        return isPlaintext && "Network closed for unknown reason".equals(status.getDescription())
+                ? "it closed the connection; if it still runs, check whether it needs TLS"
+                : String.valueOf(status.getDescription());
     }
 
     /** An address may belong to somebody else by now. But if all refuse, waiting does not help. */

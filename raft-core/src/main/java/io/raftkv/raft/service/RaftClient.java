@@ -53,7 +53,7 @@ public final class RaftClient implements AutoCloseable {
      *
      * @param addresses {@code host:port} of some members; one that runs is enough
      * @param security as on the servers; with mutual TLS, the client needs a certificate from the same authority
-     * @param timeout a request is not repeated later than this after the call
+     * @param timeout a request is not repeated later than this after the call, and ends half a second later at most
      * @throws IllegalArgumentException if an address is invalid, or a file of {@code security} cannot be used
      */
     public RaftClient(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout) {
@@ -62,7 +62,7 @@ public final class RaftClient implements AutoCloseable {
         }
         this.endpoints = new Endpoints(clusterId, addresses, security, timeout);
         this.timeout = timeout;
-        this.session = new Session(this::proposeOnce, timeout, Session.Clock.SYSTEM);
+        this.session = Session.withTimedAttempts(this::proposeOnce, timeout, Session.Clock.SYSTEM);
     }
 
     /**
@@ -88,9 +88,12 @@ public final class RaftClient implements AutoCloseable {
     }
 
     /** The session has copied the command, and never changes it. */
-    private CompletableFuture<ByteBuffer> proposeOnce(ByteBuffer command) {
+    private CompletableFuture<ByteBuffer> proposeOnce(ByteBuffer command, Duration timeLeft) {
         return endpoints
-                .call(ClientRequest.newBuilder().setCommand(UnsafeByteOperations.unsafeWrap(command)), Duration.ZERO)
+                .call(
+                        ClientRequest.newBuilder().setCommand(UnsafeByteOperations.unsafeWrap(command)),
+                        Duration.ZERO,
+                        timeLeft)
                 .thenApply(RaftClient::resultOf);
     }
 
@@ -134,8 +137,10 @@ public final class RaftClient implements AutoCloseable {
 
     /** A read has no effect, so a lost answer only means that it has timed out. */
     private CompletableFuture<ClientResponse> read(ClientRequest.Builder request, Duration timeLeft) {
-        return retries(timeLeft)
-                .run(() -> endpoints.call(request, Duration.ZERO).exceptionallyCompose(failure -> {
+        Retries retries = retries(timeLeft);
+        return retries.run(() -> endpoints
+                .call(request, Duration.ZERO, retries.timeLeft())
+                .exceptionallyCompose(failure -> {
                     Throwable cause = RaftNode.causeOf(failure);
                     return CompletableFuture.failedFuture(
                             cause instanceof RaftException.OutcomeUnknown
@@ -147,7 +152,8 @@ public final class RaftClient implements AutoCloseable {
     /** First finds a server with a leader, because a dead connection would leave the outcome unknown. */
     private CompletableFuture<ClientResponse> administer(ClientRequest.Builder request) {
         Retries retries = retries(timeout);
-        return status(true).thenCompose(status -> retries.run(() -> endpoints.call(request, ADMINISTRATION)));
+        return status(true)
+                .thenCompose(status -> retries.run(() -> endpoints.call(request, ADMINISTRATION, retries.timeLeft())));
     }
 
     private static Retries retries(Duration timeLeft) {

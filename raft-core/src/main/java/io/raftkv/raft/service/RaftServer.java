@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -321,15 +322,25 @@ public final class RaftServer implements AutoCloseable {
                             .withServices(servesClients ? List.of(service.limited()) : List.of()));
             var meters = registry == null ? new CompositeMeterRegistry() : registry; // an empty one records nothing
             var disk = NioDisk.open(directory);
-            if (!contacts.isEmpty() && Identity.of(disk).isEmpty()) {
-                // Once the node has started, the directory belongs to these ids, even if they are wrong.
-                askCluster(client -> client.status().thenApply(status -> isMember(status.configuration())));
+            if (Identity.of(disk).isEmpty()) {
+                checkNewServer();
             }
             var environment = new SystemEnvironment("raft-" + id, disk, new GrpcTransport(network, meters));
             RaftNode<R> started = RaftNode.start(config, environment, stateMachine.apply(disk), meters);
             started.completeOn(Thread::startVirtualThread);
             listeners.forEach(started::addListener);
             return started;
+        }
+
+        /** Once the node has started, the directory belongs to these ids and members, even if they are wrong. */
+        private void checkNewServer() {
+            if (!contacts.isEmpty()) {
+                askCluster(client -> client.status().thenApply(status -> isMember(status.configuration())));
+            } else if (Set.copyOf(members.addresses().values()).size()
+                    < members.addresses().size()) {
+                throw new IllegalArgumentException(
+                        "two servers have the same address in " + members.addresses() + "; give each its own");
+            }
         }
 
         private void joinIfNew(RaftNode<?> started) {

@@ -51,6 +51,11 @@ public final class Retries {
         return deadline - clock.nanoTime();
     }
 
+    /** Like {@link #nanosLeft}. */
+    public Duration timeLeft() {
+        return Duration.ofNanos(nanosLeft());
+    }
+
     /** Whether an attempt has ended with an unknown outcome. */
     boolean mayHaveEffect() {
         return mayHaveEffect;

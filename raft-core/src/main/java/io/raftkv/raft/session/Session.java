@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ public final class Session implements AutoCloseable {
 
     /** A command waits if the oldest unanswered one is this many numbers before it. */
     private static final int WINDOW = 16 * 1024;
+
+    /** It also waits if the cluster must keep this much for later ones, or one late answer could end the session. */
+    private static final long MAX_KEPT_BYTES = ClientSessions.MAX_RESULT_BYTES / 8;
 
     /** Time and randomness, which a simulation replaces. Any thread may call it. */
     public interface Clock {
@@ -65,7 +69,7 @@ public final class Session implements AutoCloseable {
     /** A session that the cluster has registered. */
     private record Registered(long id, long nonce, SequenceNumbers numbers) {}
 
-    private final Function<ByteBuffer, CompletableFuture<ByteBuffer>> cluster;
+    private final BiFunction<ByteBuffer, Duration, CompletableFuture<ByteBuffer>> cluster;
     private final Duration timeout;
     private final Clock clock;
 
@@ -86,9 +90,20 @@ public final class Session implements AutoCloseable {
      * @param timeout a command is not repeated later than this after the call
      */
     public Session(Function<ByteBuffer, CompletableFuture<ByteBuffer>> cluster, Duration timeout, Clock clock) {
+        this(timeout, clock, (command, timeLeft) -> cluster.apply(command));
+    }
+
+    private Session(
+            Duration timeout, Clock clock, BiFunction<ByteBuffer, Duration, CompletableFuture<ByteBuffer>> cluster) {
         this.cluster = cluster;
         this.timeout = timeout;
         this.clock = clock;
+    }
+
+    /** Like {@link #Session(Function, Duration, Clock)}, and tells each attempt the time that is left. It may be negative. */
+    public static Session withTimedAttempts(
+            BiFunction<ByteBuffer, Duration, CompletableFuture<ByteBuffer>> cluster, Duration timeout, Clock clock) {
+        return new Session(timeout, clock, cluster);
     }
 
     /**
@@ -119,7 +134,8 @@ public final class Session implements AutoCloseable {
         }
 
         CompletableFuture<ByteBuffer> run() {
-            return retries.run(() -> registered().thenApply(Session::numbered)).thenCompose(this::send);
+            return retries.run(() -> registered(retries.timeLeft()).thenApply(Session::numbered))
+                    .thenCompose(this::send);
         }
 
         private CompletableFuture<ByteBuffer> send(Numbered numbered) {
@@ -128,8 +144,9 @@ public final class Session implements AutoCloseable {
             ByteBuffer request = new Request(
                             Kind.COMMAND, session.id(), session.nonce(), ticket.number(), ticket.answered(), command)
                     .encode();
-            return retries.run(() -> cluster.apply(request.duplicate()))
-                    .whenComplete((reply, failure) -> session.numbers().end(ticket))
+            return retries.run(() -> cluster.apply(request.duplicate(), retries.timeLeft()))
+                    .whenComplete(
+                            (reply, failure) -> session.numbers().end(ticket, reply == null ? 0 : reply.remaining()))
                     .thenApply(Reply::decode)
                     .thenCompose(reply -> reply.outcome() == Outcome.OK
                             ? CompletableFuture.completedFuture(reply.result())
@@ -155,13 +172,14 @@ public final class Session implements AutoCloseable {
     private static Numbered numbered(Registered session) {
         SequenceNumbers.Ticket ticket = session.numbers().begin();
         if (ticket == null) {
-            throw new RaftException.Overloaded("more than " + WINDOW + " commands are unanswered; try again later");
+            throw new RaftException.Overloaded(
+                    "too many commands or results wait behind an unanswered command; send less at a time");
         }
         return new Numbered(session, ticket);
     }
 
     /** All commands that wait share one attempt to register. */
-    private CompletableFuture<Registered> registered() {
+    private CompletableFuture<Registered> registered(Duration timeLeft) {
         var attempt = new CompletableFuture<Registered>();
         synchronized (this) {
             if (isClosed) {
@@ -174,11 +192,11 @@ public final class Session implements AutoCloseable {
         }
         long nonce = clock.randomLong();
         var unused = CompletableFuture.completedFuture(withoutCommand(Kind.REGISTER, 0, nonce))
-                .thenCompose(cluster)
+                .thenCompose(request -> cluster.apply(request, timeLeft))
                 .thenApply(reply -> Reply.decode(reply).result().getLong())
                 .whenComplete((id, failure) -> {
                     if (failure == null) {
-                        attempt.complete(new Registered(id, nonce, new SequenceNumbers(WINDOW)));
+                        attempt.complete(new Registered(id, nonce, new SequenceNumbers(WINDOW, MAX_KEPT_BYTES)));
                     } else if (RaftNode.causeOf(failure) instanceof RaftException.OutcomeUnknown unknown) {
                         // That says nothing about the commands. A session that nobody uses ends by itself.
                         attempt.completeExceptionally(
@@ -217,7 +235,7 @@ public final class Session implements AutoCloseable {
             current = null;
         }
         if (session != null) {
-            var unused = cluster.apply(withoutCommand(Kind.CLOSE, session.id(), session.nonce()));
+            var unused = cluster.apply(withoutCommand(Kind.CLOSE, session.id(), session.nonce()), timeout);
         }
     }
 }

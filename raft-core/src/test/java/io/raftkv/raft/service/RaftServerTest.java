@@ -173,6 +173,13 @@ class RaftServerTest {
     }
 
     @Test
+    void newClusterWithTwoServersAtOneAddressIsRefused() {
+        var builder = builder(CLUSTER, 1).bootstrap(address(1), address(2), address(2));
+
+        assertThatThrownBy(() -> builder.start(new Sum())).hasMessageContaining("two servers have the same address");
+    }
+
+    @Test
     void waitForTheFirstMembersEndsWhenTheServerIsClosedAndNotByTheTimeoutOfAnotherCaller() {
         servers.put(
                 1L,

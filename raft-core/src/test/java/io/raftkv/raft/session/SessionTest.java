@@ -1,16 +1,22 @@
 package io.raftkv.raft.session;
 
 import static io.raftkv.raft.session.Sum.bytes;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.sim.Simulation;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -36,7 +42,7 @@ class SessionTest {
     private final ClientSessions cluster = new ClientSessions(sum);
     private Supplier<Fate> fates = () -> Fate.ANSWERED;
 
-    private final Session session = new Session(this::attempt, TIMEOUT, new Session.Clock() {
+    private final Session.Clock clock = new Session.Clock() {
         private final RandomGenerator random = simulation.random("session");
 
         @Override
@@ -53,7 +59,9 @@ class SessionTest {
         public long randomLong() {
             return random.nextLong();
         }
-    });
+    };
+
+    private final Session session = new Session(this::attempt, TIMEOUT, clock);
 
     @Test
     void concurrentCommandsCountOnceWhateverIsLost() {
@@ -65,6 +73,56 @@ class SessionTest {
         assertThat(sums.stream().map(answer -> answer.resultNow().getLong()).sorted())
                 .isEqualTo(LongStream.rangeClosed(1, 500).boxed().toList());
         assertThat(sum.value()).isEqualTo(500);
+    }
+
+    @Test
+    void largeResultsBehindALateAnswerDoNotEndTheSession() {
+        var large = new ClientSessions(new InMemoryStateMachine.State<ByteBuffer>() {
+            @Override
+            public ByteBuffer apply(ByteBuffer command) {
+                return ByteBuffer.allocate(4 << 20);
+            }
+
+            @Override
+            public void save(DataOutput out) {}
+
+            @Override
+            public void load(DataInput in) {}
+        });
+        var late = new CompletableFuture<ByteBuffer>();
+        var attempts = new AtomicInteger();
+        var own = new Session(
+                request -> attempts.incrementAndGet() == 2 ? late : completedFuture(large.apply(request)),
+                TIMEOUT,
+                clock);
+
+        var sizes = Stream.generate(() -> own.propose(bytes(1)).thenApply(ByteBuffer::remaining))
+                .limit(20)
+                .toList();
+        late.completeExceptionally(new RaftException.OutcomeUnknown("lost"));
+        simulation.runFor(TIMEOUT);
+
+        assertThat(sizes).allSatisfy(size -> assertThat(size).isCompletedWithValue(4 << 20));
+    }
+
+    @Test
+    void eachAttemptIsToldTheTimeThatIsLeft() {
+        var ends = new HashSet<Long>();
+        var own = Session.withTimedAttempts(
+                (request, timeLeft) -> {
+                    ends.add(simulation.now() + timeLeft.toNanos());
+                    return attempt(request);
+                },
+                TIMEOUT,
+                clock);
+        long end = simulation.now() + TIMEOUT.toNanos();
+        script(Fate.REFUSED, Fate.ANSWERED, Fate.ANSWER_LOST, Fate.ANSWERED);
+
+        var answer = own.propose(bytes(1));
+        simulation.runFor(TIMEOUT);
+
+        assertThat(answer).isCompletedWithValue(bytes(1));
+        assertThat(ends).containsExactly(end);
     }
 
     @Test

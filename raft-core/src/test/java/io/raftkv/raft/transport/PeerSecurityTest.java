@@ -126,8 +126,7 @@ class PeerSecurityTest {
         assertThat(log.lines("cannot reach peer, will keep trying peer=2"))
                 .anyMatch(line -> line.contains("TLS failed: unable to find valid certification path"));
         assertThat(log.lines("refused a connection"))
-                .anyMatch(line ->
-                        line.endsWith("the peer does not accept this server's certificate: certificate_unknown"));
+                .anyMatch(line -> line.endsWith("the peer does not accept our certificate: certificate_unknown"));
     }
 
     @Test

@@ -39,7 +39,7 @@ public final class HandshakeFailure {
         var message = failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
         var refusal = REFUSAL.matcher(message);
         if (refusal.find()) {
-            return other + " does not accept this server's certificate: " + refusal.group(1);
+            return other + " does not accept our certificate: " + refusal.group(1);
         }
         return switch (failure) {
             case NotSslRecordException ignored -> other + " does not use TLS";

@@ -10,7 +10,7 @@ class HandshakeFailureTest {
 
     @Test
     void theSideWhoseCertificateWasRefusedIsNamed() {
-        var accepted = "the client does not accept this server's certificate: certificate_expired";
+        var accepted = "the client does not accept our certificate: certificate_expired";
         assertThat(reason(new SSLHandshakeException("(certificate_expired) Received fatal alert: certificate_expired")))
                 .isEqualTo(accepted);
         assertThat(reason(new SSLHandshakeException(
