@@ -155,7 +155,7 @@ public final class Replay<R> {
     /** @param used how many commands the replica applies before it gets the snapshot after command {@code taken} */
     private Optional<Verdict> restored(int taken, int used) {
         Seen expected = first.get(taken);
-        Supplier<StateMachine<R>> restoring = () -> expected.state().installIn(after(used));
+        Supplier<StateMachine<R>> restoring = () -> expected.state().installIn(inUse(used));
         StateMachine<R> replica = restoring.get();
         return compare(taken, look(replica, taken, expected.result()))
                 .or(() -> follow(replica, taken + 1, Math.min(first.size(), taken + 1 + AFTER_SNAPSHOT)))
@@ -247,6 +247,15 @@ public final class Replay<R> {
 
     private Object stateAfter(int count) {
         return Subject.stateOf(after(count));
+    }
+
+    /** Like {@link #after}, and it has then answered queries and been saved, either of which may fill a cache. */
+    private StateMachine<R> inUse(int count) {
+        StateMachine<R> replica = after(count);
+        if (count > 0) {
+            var unused = look(replica, count - 1, "");
+        }
+        return replica;
     }
 
     /** A new replica that has applied this many commands. */

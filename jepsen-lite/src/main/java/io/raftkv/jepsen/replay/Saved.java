@@ -48,9 +48,14 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
         if (view != null) {
             Object own = view.apply(loaded(subject));
             Object others = view.apply(other.loaded(subject));
-            return Objects.deepEquals(own, others)
-                    ? Optional.empty()
-                    : Optional.of(contrast("the state is", Fields.textOf(own), Fields.textOf(others)));
+            if (Objects.deepEquals(own, others)) {
+                return Optional.empty();
+            }
+            if (own != null && !Objects.deepEquals(own, view.apply(loaded(subject)))) {
+                throw new Fields.IncomparableException("two objects of "
+                        + own.getClass().getName() + " from the same snapshot are not equal, so it may lack equals");
+            }
+            return Optional.of(contrast("the state is", Fields.textOf(own), Fields.textOf(others)));
         }
         var own = Fields.of(loaded(subject), Fields.Order.IGNORED);
         var others = Fields.of(other.loaded(subject), Fields.Order.IGNORED);

@@ -19,6 +19,8 @@ class OwnStatesTest {
             orderAfterLoad         | has loaded the snapshot           | likely cause: the iteration order of 'visits'
             missingField           | the answer to 'read               | likely cause: a field missing in the snapshot: 'lastPage'
             unclearedLoad          | has loaded the snapshot           | likely cause: load keeps a part of the former state: 'visits'
+            unclearedCache         | has loaded the snapshot           | likely cause: load keeps a part of the former state: 'sum'
+            partWithoutEquals      | unknown: same state               | it may lack equals
             mutableResult          | same state: mutable result        | return a copy
             dated                  | same state: two replicas          | the field 'savedAt' is
             hidden                 | unknown: same state               | the field 'loaded' cannot be compared
@@ -33,7 +35,7 @@ class OwnStatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"otherBytes", "datedWithOwnEquality", "nullInASession"})
+    @ValueSource(strings = {"otherBytes", "clearedCache", "datedWithOwnEquality", "nullInASession"})
     void correctStateIsNotAccused(String method) {
         Told told = Told.of(StateExamples.class, method, Map.of());
 

@@ -173,6 +173,33 @@ class StateExamples {
         }
     }
 
+    /** Answers each question with the sum of all visits, which it computes only after a change. */
+    static class Cached extends Visits {
+        private long sum = -1;
+
+        @Override
+        public Object apply(ByteBuffer command) {
+            sum = -1;
+            return super.apply(command);
+        }
+
+        @Override
+        public Object query(ByteBuffer question) {
+            if (sum < 0) {
+                sum = visits.values().stream().mapToLong(Long::longValue).sum();
+            }
+            return sum;
+        }
+    }
+
+    static class ClearedCache extends Cached {
+        @Override
+        public void load(DataInput in) throws IOException {
+            super.load(in);
+            super.sum = -1;
+        }
+    }
+
     static class SharedResult extends Visits {
         private final List<Object> result = new ArrayList<>();
 
@@ -354,5 +381,20 @@ class StateExamples {
     @ClusterTest(seeds = 1, shrinkSeconds = 0)
     void retriedWithoutSessions(SimulatedTest test) {
         run(test, test.clientsOfState(Visits::new).retrying());
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void unclearedCache(SimulatedTest test) {
+        run(test, test.clientsOfState(Cached::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void clearedCache(SimulatedTest test) {
+        run(test, test.clientsOfState(ClearedCache::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void partWithoutEquals(SimulatedTest test) {
+        run(test, test.clientsOfState(Dated::new).comparing(Dated.class, state -> new Visitor(state.visits.size())));
     }
 }
