@@ -6,6 +6,8 @@ import io.raftkv.server.config.ServerConfig;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
@@ -47,12 +49,13 @@ public final class CertificateExpiry {
     public void register(MeterRegistry registry) {
         for (var own : certificates) {
             Gauge.builder("raftkv.certificate.start.timestamp", () -> seconds(own, X509Certificate::getNotBefore))
-                    .description("When the server's certificate becomes valid, in seconds since 1970")
+                    .description("When the certificate that expires first becomes valid, in seconds since 1970")
                     .baseUnit("seconds")
                     .tag("port", own.port())
                     .register(registry);
             Gauge.builder("raftkv.certificate.expiry.timestamp", () -> seconds(own, X509Certificate::getNotAfter))
-                    .description("When the server's certificate expires, in seconds since 1970")
+                    .description(
+                            "When the server's certificate, or before it one of its authorities, expires, in seconds since 1970")
                     .baseUnit("seconds")
                     .tag("port", own.port())
                     .register(registry);
@@ -65,7 +68,8 @@ public final class CertificateExpiry {
 
     private static double seconds(TlsFiles own, Function<X509Certificate, Date> time) {
         try {
-            return time.apply(own.certificate()).toInstant().getEpochSecond();
+            var expiresFirst = Collections.min(own.chain(), Comparator.comparing(X509Certificate::getNotAfter));
+            return time.apply(expiresFirst).toInstant().getEpochSecond();
         } catch (IllegalArgumentException unusable) {
             LOG.debug("could not read when a certificate is valid reason=\"{}\"", unusable.getMessage());
             return Double.NaN;
@@ -97,7 +101,19 @@ public final class CertificateExpiry {
 
     private static void look(TlsFiles own) {
         try {
-            var warning = warning(own.certificate(), Instant.now());
+            var chain = own.chain();
+            for (var authority : chain.subList(1, chain.size())) {
+                var warning = warning(authority, Instant.now());
+                if (!warning.isEmpty()) {
+                    LOG.warn(
+                            "the certificate of the authority {}, on which {} ({}) depends, {}; renew it",
+                            authority.getSubjectX500Principal(),
+                            own.file().path(),
+                            own.file().setting(),
+                            warning);
+                }
+            }
+            var warning = warning(chain.getFirst(), Instant.now());
             if (!warning.isEmpty()) {
                 LOG.warn(
                         "the certificate {} ({}) {}; {}",

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -65,9 +66,34 @@ record TlsFiles(
         return new PemFile(flag.name(), path);
     }
 
-    /** @throws IllegalArgumentException if the certificate or its key cannot be used */
-    X509Certificate certificate() {
-        return Identity.read(file, privateKey).certificate();
+    /**
+     * The certificate, followed by those of its authorities that these files have, up to the first that is trusted.
+     *
+     * @throws IllegalArgumentException if the certificate or its key cannot be used
+     */
+    List<X509Certificate> chain() {
+        var identity = Identity.read(file, privateKey);
+        var trusted = trustedIfReadable();
+        // An authority that was renewed with the same key may be there twice.
+        var known = Stream.concat(trusted.stream(), identity.chain().stream())
+                .sorted(Comparator.comparing(X509Certificate::getNotAfter).reversed())
+                .toList();
+        var chain = new ArrayList<X509Certificate>();
+        for (var next : Identity.chainOf(identity.certificate(), known)) {
+            chain.add(next);
+            if (trusted.contains(next) || next.getSubjectX500Principal().equals(next.getIssuerX500Principal())) {
+                break;
+            }
+        }
+        return chain;
+    }
+
+    private List<X509Certificate> trustedIfReadable() {
+        try {
+            return authorities.map(PemFile::certificates).orElse(List.of());
+        } catch (IllegalArgumentException reportedAsProblem) {
+            return List.of();
+        }
     }
 
     /** Whether the server itself has created the certificate. */

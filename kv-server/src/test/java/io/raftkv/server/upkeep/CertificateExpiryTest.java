@@ -11,16 +11,24 @@ import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CertificateExpiryTest {
+    private static final String PASSWORD = "changeit";
 
     @TempDir
     Path directory;
@@ -46,6 +54,45 @@ class CertificateExpiryTest {
 
         Files.delete(file);
         assertThat(gauge.value()).isNaN();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAuthorityThatExpiresFirstSetsTheTime(boolean isInTheCertificatesFile) throws Exception {
+        var store = directory.resolve("keys.p12");
+        createKey(store, "-alias", "ca", "-dname", "CN=ca", "-ext", "bc:c", "-validity", "2");
+        createKey(store, "-alias", "server", "-dname", "CN=server", "-signer", "ca", "-validity", "365");
+        var keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
+        var own = (X509Certificate) keys.getCertificate("server");
+        var authority = (X509Certificate) keys.getCertificate("ca");
+        var privateKey = (PrivateKey) keys.getKey("server", PASSWORD.toCharArray());
+        var file = directory.resolve("server.crt");
+        var trusted = directory.resolve("ca.crt");
+        var key = directory.resolve("server.key");
+        new Identity(List.of(authority), privateKey).write(trusted, key);
+        new Identity(isInTheCertificatesFile ? List.of(own, authority) : List.of(own), privateKey).write(file, key);
+        var flags = new ArrayList<>(
+                List.of("--listen-client-urls=https://localhost:2379", "--cert-file=" + file, "--key-file=" + key));
+        if (!isInTheCertificatesFile) {
+            flags.add("--trusted-ca-file=" + trusted);
+        }
+        var registry = new SimpleMeterRegistry();
+
+        new CertificateExpiry(config(flags.toArray(String[]::new))).register(registry);
+
+        assertThat(registry.get("raftkv.certificate.expiry.timestamp").gauge().value())
+                .isEqualTo((double) authority.getNotAfter().toInstant().getEpochSecond());
+    }
+
+    private static void createKey(Path store, String... options) throws Exception {
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC"));
+        command.addAll(List.of("-storepass", PASSWORD, "-keystore", store.toString()));
+        command.addAll(List.of(options));
+        var keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(keytool.waitFor()).as(output).isZero();
     }
 
     @Test
