@@ -320,6 +320,42 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftKvCertificateExpires"}', value: 2 }
 
+  - name: a certificate for 40 minutes counts only in its last quarter
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x40 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x40 }
+      - { series: 'raftkv_certificate_start_timestamp_seconds{job="raft-kv", instance="a", port="peer"}', values: 0x40 }
+      - { series: 'raftkv_certificate_expiry_timestamp_seconds{job="raft-kv", instance="a", port="peer"}', values: 2400x40 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 29m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 31m
+        exp_samples:
+          - { labels: '{alertname="RaftKvCertificateExpires"}', value: 1 }
+      - expr: *firing
+        eval_time: 36m
+        exp_samples:
+          - { labels: '{alertname="RaftKvCertificateExpires"}', value: 2 }
+
+  - name: a keyspace without a running replica is unavailable although no leader can record that
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x20 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x9 0x10 }
+      - { series: 'raftkv_keyspace_condition{job="raft-kv", instance="a", keyspace="solo", condition="ready"}', values: 1x20 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="RaftKvNoLeader"}', value: 1 }
+          - { labels: '{alertname="RaftKvKeyspaceUnavailable"}', value: 1 }
+
   - name: TLS files may be unusable during a renewal, but not for long
     interval: 1m
     input_series:

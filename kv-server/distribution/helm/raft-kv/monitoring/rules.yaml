@@ -103,18 +103,18 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations: { summary: "Member {{ $labels.peer }} (see kvctl member list) does not catch up." }
-      # It lasts for an hour, because the next election hides the problem without solving it.
+      # It lasts for an hour, because the next election hides the problem without solving it. The counter is for an election
+      # that ends the gauge before it is scraped.
       - alert: RaftKvMemberLostEntries
-        expr: max by (namespace, job, peer) (max_over_time(raft_peer_lost_entries{job=~".*raft-kv.*"}[1h])) > 0
+        expr: >
+          max by (namespace, job, peer) (max_over_time(raft_peer_lost_entries{job=~".*raft-kv.*"}[1h])) > 0
+          or (increase(raft_lost_entries_reports_total{job=~".*raft-kv.*"}[1h]) > 0
+            unless on (namespace, job) max_over_time(raft_peer_lost_entries{job=~".*raft-kv.*"}[1h]) > 0)
         labels: { severity: critical }
-        annotations: { summary: "Member {{ $labels.peer }} (see kvctl member list) has lost acknowledged entries. Rebuild it." }
-      # An election can end the gauge before it is scraped.
-      - alert: RaftKvMemberLostEntries
-        expr: >-
-          increase(raft_lost_entries_reports_total{job=~".*raft-kv.*"}[1h]) > 0
-          unless on (namespace, job) max_over_time(raft_peer_lost_entries{job=~".*raft-kv.*"}[1h]) > 0
-        labels: { severity: critical }
-        annotations: { summary: "A member has lost acknowledged entries. The log of {{ $labels.instance }} names it. Rebuild it." }
+        annotations:
+          summary: >-
+            {{ if $labels.peer }}Member {{ $labels.peer }} (see kvctl member list){{ else }}The member that the log of
+            {{ $labels.instance }} names{{ end }} has lost acknowledged entries. Rebuild it.
       - alert: RaftKvUnstable
         expr: max by (namespace, job) (increase(raft_leaders_seen_total{job=~".*raft-kv.*"}[15m])) > 4.5
         labels: { severity: warning }
@@ -142,11 +142,15 @@ groups:
 
   - name: raft-kv-keyspaces
     rules:
-      # Every member reports the condition of every keyspace. The others may still report a former one.
+      # Every member reports the condition of every keyspace. The others may still report a former one, and all do while
+      # the cluster has no leader. A keyspace without any running replica then shows only by its missing metrics.
       - alert: RaftKvKeyspaceUnavailable
         expr: >
           max by (namespace, job, keyspace) (raftkv_keyspace_condition{job=~".*raft-kv.*", condition=~"no_majority|starting"})
           or max by (namespace, job, keyspace) (raftkv_keyspace_has_leader{job=~".*raft-kv.*"}) == 0
+          or (max by (namespace, job, keyspace) (raftkv_keyspace_condition{job=~".*raft-kv.*"})
+            unless on (namespace, job, keyspace) raftkv_keyspace_has_leader
+            unless on (namespace, job) raft_has_leader == 1)
         for: 1m
         labels: { severity: critical }
         annotations: { summary: "The keyspace {{ $labels.keyspace }} serves no client: see kvctl diagnose." }
@@ -199,12 +203,19 @@ groups:
 
   - name: raft-kv-upkeep
     rules:
+      # Programs renew short-lived certificates when a third of the time is left.
       - alert: RaftKvCertificateExpires
-        expr: raftkv_certificate_expiry_timestamp_seconds{job=~".*raft-kv.*"} - time() < 14 * 86400
+        expr: >
+          raftkv_certificate_expiry_timestamp_seconds{job=~".*raft-kv.*"} - time() < 14 * 86400
+          unless raftkv_certificate_expiry_timestamp_seconds - time()
+            > (raftkv_certificate_expiry_timestamp_seconds - raftkv_certificate_start_timestamp_seconds) / 4
         labels: { severity: warning }
         annotations: { summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} expires within two weeks." }
       - alert: RaftKvCertificateExpires
-        expr: raftkv_certificate_expiry_timestamp_seconds{job=~".*raft-kv.*"} - time() < 2 * 86400
+        expr: >
+          raftkv_certificate_expiry_timestamp_seconds{job=~".*raft-kv.*"} - time() < 2 * 86400
+          unless raftkv_certificate_expiry_timestamp_seconds - time()
+            > (raftkv_certificate_expiry_timestamp_seconds - raftkv_certificate_start_timestamp_seconds) / 8
         labels: { severity: critical }
         annotations: { summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} expires within two days." }
       - alert: RaftKvTlsFilesUnusable

@@ -67,6 +67,22 @@ class DiagnoseTest {
     }
 
     @Test
+    void aChosenKeyspaceIsReadAndDoesNotStandInForTheCluster() {
+        try (var cluster = new OperatedCluster(copy, 2)) {
+            cluster.start(1, 2);
+            cluster.kvctl(1, "keyspace add events --replicas=2").ok();
+
+            assertThat(cluster.kvctl(1, "diagnose --interval=1ms --keyspace=events")
+                            .text())
+                    .contains("the keyspace events serves reads")
+                    .doesNotContain("has never started");
+            assertThat(cluster.kvctl(1, "diagnose --interval=1ms --keyspace=typo")
+                            .failed())
+                    .contains("the keyspace typo does not serve this client");
+        }
+    }
+
+    @Test
     void anIntactDirectoryIsDescribedAndNotChanged() throws IOException {
         var before = state(original);
 

@@ -1,5 +1,9 @@
 package io.raftkv.client.ctl;
 
+import io.raftkv.client.Get;
+import io.raftkv.client.KvException;
+import io.raftkv.client.ctl.diagnose.Finding;
+import io.raftkv.client.ctl.diagnose.Problem;
 import io.raftkv.client.ctl.diagnose.Survey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +20,8 @@ import picocli.CommandLine.Option;
                 + " nothing is. Asks the endpoints and all other members, and changes nothing. With --data-dir or"
                 + " --log, examines only these files.")
 final class DiagnoseClusterCommand extends Subcommand implements Callable<Integer> {
+    /** Named in each request, so that a port or a host name for another keyspace refuses it. */
+    private static final String FIRST_KEYSPACE = "default";
 
     @Option(
             names = {"-o", "--output"},
@@ -60,8 +66,31 @@ final class DiagnoseClusterCommand extends Subcommand implements Callable<Intege
             logs.forEach(log -> arguments.add("--log=" + log));
             return KvutlCommand.run(List.of("diagnose"), arguments, spec.commandLine());
         }
-        var diagnosis = new Survey(endpoint -> kvctl().connect(List.of(endpoint)), kvctl()::port)
+        // The other keyspaces have no members of their own, and remedies for the cluster would harm them.
+        var diagnosis = new Survey(endpoint -> kvctl().connectTo(FIRST_KEYSPACE, List.of(endpoint)), kvctl()::port)
                 .run(kvctl().endpoints(), interval);
-        return new Report(diagnosis.subject(), diagnosis.findings(maxClientRate)).print(format, kvctl().out());
+        var findings = new ArrayList<>(diagnosis.findings(maxClientRate));
+        if (!List.of("", FIRST_KEYSPACE).contains(kvctl().keyspace())) {
+            findings.add(readIn(kvctl().keyspace()));
+        }
+        return new Report(diagnosis.subject(), findings).print(format, kvctl().out());
+    }
+
+    private Finding readIn(String keyspace) {
+        try (var client = kvctl().connect(kvctl().endpoints())) {
+            client.get(Get.of("health"));
+        } catch (KvException e) {
+            // A server checks a user only after it has confirmed the read with a majority.
+            if (!List.of("PERMISSION_DENIED", "UNAUTHENTICATED").contains(e.code())) {
+                return new Finding(
+                        Problem.NO_ANSWER,
+                        "the keyspace " + keyspace + " does not serve this client: " + e.getMessage(),
+                        "check its name with 'kvctl keyspace list', and --user if it has users");
+            }
+        }
+        return new Finding(
+                Problem.NOT_CHECKED,
+                "the keyspace " + keyspace + " serves reads. All other findings are about the whole cluster",
+                "run their commands without --keyspace and RAFTKV_KEYSPACE, unless they name a keyspace");
     }
 }

@@ -258,7 +258,12 @@ public final class Kvctl {
     }
 
     KvClient connectToFirstKeyspace(List<Endpoint> others) {
-        return connect(others, tls.config(), credentials(), "");
+        return connectTo("", others);
+    }
+
+    /** Connects to this keyspace instead of {@code --keyspace}. */
+    KvClient connectTo(String name, List<Endpoint> others) {
+        return connect(others, tls.config(), credentials(), name);
     }
 
     /**

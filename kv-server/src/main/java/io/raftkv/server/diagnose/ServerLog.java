@@ -111,6 +111,21 @@ final class ServerLog {
                     "raised the alarm NOSPACE",
                     "if 'kvctl alarm list' still shows it, compact, defragment and run 'kvctl alarm disarm'"),
             new Rule(
+                    Problem.ALARM,
+                    "^store has reached its quota",
+                    "raised the alarm NOSPACE of a keyspace",
+                    "'kvctl diagnose' says whether it is still active, and what to do"),
+            new Rule(
+                    Problem.KEYSPACE_DEGRADED,
+                    "^a replica cannot run|^giving up a damaged replica",
+                    "lost a replica of a keyspace",
+                    "'kvctl keyspace list' shows whether it has been replaced"),
+            new Rule(
+                    Problem.SERVER_ERROR,
+                    "^losing lines of the audit log",
+                    "could not write its audit log",
+                    "unless you have done so since, make its file writable, or free space for it"),
+            new Rule(
                     Problem.DATA_DIFFERS,
                     "^the data of (a|another) member differs",
                     "found different data",

@@ -32,10 +32,18 @@ public record HealthPage(HealthProbe check, Duration patience, Supplier<SortedMa
         var parameters = Arrays.asList(query.split("&"));
         var others = troubles.get();
         return health(parameters)
-                .thenApply(own -> own.isGood() && !others.isEmpty() && parameters.contains("keyspaces=all")
+                .thenApply(own -> own.isGood()
+                                && parameters.contains("keyspaces=all")
+                                && !others.values().stream().allMatch(reason -> isExcluded(reason, parameters))
                         ? new Health("some keyspaces cannot take writes")
                         : own)
                 .thenApply(health -> print(health, others));
+    }
+
+    /** @param reason such as {@code no majority} or {@code ALARM NOSPACE CORRUPT} */
+    private static boolean isExcluded(String reason, List<String> parameters) {
+        return reason.startsWith("ALARM ")
+                && Arrays.stream(reason.split(" ")).skip(1).allMatch(alarm -> parameters.contains("exclude=" + alarm));
     }
 
     private CompletableFuture<Health> health(List<String> parameters) {

@@ -6,6 +6,8 @@ import io.raftkv.client.ctl.diagnose.Finding;
 import io.raftkv.client.ctl.diagnose.Problem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerLogTest {
     private static final String STARTED = line("INFO", "server started name=n1");
@@ -53,6 +55,17 @@ class ServerLogTest {
 
         assertThat(problems(STARTED, lost)).containsExactly(Problem.DATA_LOST);
         assertThat(problems(STARTED, lost, line("INFO", "peer removed peer=a"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            store has reached its quota, the keyspace events refuses puts: raise the quota | ALARM
+            a replica cannot run, and is replaced if its keyspace has a majority           | KEYSPACE_DEGRADED
+            giving up a damaged replica, which must be replaced; the others go on          | KEYSPACE_DEGRADED
+            losing lines of the audit log; requests are still served                       | SERVER_ERROR
+            """)
+    void troubleOutsideTheFirstKeyspaceIsReported(String warning, Problem problem) {
+        assertThat(problems(STARTED, line("WARN", warning))).containsExactly(problem);
     }
 
     @Test

@@ -89,7 +89,8 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             report(
                     Problem.NO_ANSWER,
                     "the servers run, but do not report their status: " + reasons,
-                    "if the cluster requires users, log in with --user or a client certificate");
+                    "check that --endpoints has client URLs, not those for metrics or for one keyspace. If the keyspace default requires users,"
+                            + " log in with --user or a client certificate");
         }
     }
 

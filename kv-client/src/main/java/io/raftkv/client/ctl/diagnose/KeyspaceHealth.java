@@ -50,7 +50,14 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
                 .flatMap(server -> Stream.of(server.earlierMetrics(), server.metrics()))
                 .flatMap(metrics -> of(name, metrics, "raftkv_keyspace_has_leader"))
                 .toList();
-        if (!known.isEmpty() && known.stream().allMatch(series -> series.value() == 0)) {
+        if (known.isEmpty() && facts.servers().stream().noneMatch(ServerFacts::servesClients)) {
+            // Its condition cannot show this, because recording one needs a majority of the members.
+            report(
+                    Problem.NO_LEADER,
+                    name,
+                    "has no replica on any machine that answers",
+                    "start the machines that are down");
+        } else if (!known.isEmpty() && known.stream().allMatch(series -> series.value() == 0)) {
             report(
                     Problem.NO_LEADER,
                     name,

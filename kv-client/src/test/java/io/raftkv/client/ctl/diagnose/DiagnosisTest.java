@@ -376,6 +376,18 @@ class DiagnosisTest {
     }
 
     @Test
+    void keyspaceWithoutARunningReplicaIsNamedAlthoughNoMajorityCanRecordThat() {
+        a.metrics = "raftkv_keyspace_condition{keyspace=\"solo\",condition=\"ready\"} 1";
+        a.leader = 0;
+        b.isDown = true;
+        c.isDown = true;
+
+        assertThat(findings())
+                .map(Finding::cause)
+                .contains("the keyspace solo has no replica on any machine that answers");
+    }
+
+    @Test
     void watchesAndLeasesAreAProblemOnlyNearTheirLimits() {
         all.forEach(each -> each.metrics = "raftkv_leases 5000");
         assertOnly(Problem.LOAD, "5000 leases");
