@@ -75,10 +75,18 @@ class DiagnoseTest {
             assertThat(cluster.kvctl(1, "diagnose --interval=1ms --keyspace=events")
                             .text())
                     .contains("the keyspace events serves reads")
-                    .doesNotContain("has never started");
+                    .doesNotContain("has never started", "CRITICAL");
             assertThat(cluster.kvctl(1, "diagnose --interval=1ms --keyspace=typo")
                             .failed())
                     .contains("the keyspace typo does not serve this client");
+
+            for (var command : List.of("user add root:secret", "user grant-role root root", "auth enable")) {
+                cluster.kvctl(1, "--keyspace=events " + command).ok();
+            }
+            assertThat(cluster.kvctl(1, "diagnose --interval=1ms --keyspace=events")
+                            .text())
+                    .contains("the keyspace events has its own users")
+                    .doesNotContain("CRITICAL");
         }
     }
 

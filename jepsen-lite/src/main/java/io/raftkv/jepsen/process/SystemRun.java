@@ -336,7 +336,7 @@ final class SystemRun implements World, Retelling {
         return new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded");
     }
 
-    /** Asks again while the answers are right. Returns the reason if none of these rounds was answered. */
+    /** Asks again while the answers are right. Returns the reason if it asked and no round was answered, else "". */
     private String confirm(List<ClientProcess> readers) {
         var objections = new ArrayList<String>();
         while (objections.size() < NodeWorkload.CONFIRMATIONS && check() instanceof Verdict.Valid) {

@@ -51,9 +51,9 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
             if (Objects.deepEquals(own, others)) {
                 return Optional.empty();
             }
-            if (own != null && !Objects.deepEquals(own, view.apply(loaded(subject)))) {
-                throw new Fields.IncomparableException("two objects of "
-                        + own.getClass().getName() + " from the same snapshot are not equal, so it may lack equals");
+            if (!Objects.deepEquals(own, view.apply(loaded(subject)))) {
+                throw new Fields.IncomparableException(
+                        "the compared part differs between two loads of one snapshot, so it may lack equals");
             }
             return Optional.of(contrast("the state is", Fields.textOf(own), Fields.textOf(others)));
         }

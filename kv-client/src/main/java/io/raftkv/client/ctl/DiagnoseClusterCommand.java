@@ -23,6 +23,10 @@ final class DiagnoseClusterCommand extends Subcommand implements Callable<Intege
     /** Named in each request, so that a port or a host name for another keyspace refuses it. */
     private static final String FIRST_KEYSPACE = "default";
 
+    /** etcd answers a missing name or a wrong password with the last one. */
+    private static final List<String> REFUSALS_OF_USERS =
+            List.of("PERMISSION_DENIED", "UNAUTHENTICATED", "INVALID_ARGUMENT");
+
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
@@ -77,20 +81,21 @@ final class DiagnoseClusterCommand extends Subcommand implements Callable<Intege
     }
 
     private Finding readIn(String keyspace) {
+        String outcome = "serves reads";
         try (var client = kvctl().connect(kvctl().endpoints())) {
             client.get(Get.of("health"));
         } catch (KvException e) {
-            // A server checks a user only after it has confirmed the read with a majority.
-            if (!List.of("PERMISSION_DENIED", "UNAUTHENTICATED").contains(e.code())) {
+            if (!REFUSALS_OF_USERS.contains(e.code())) {
                 return new Finding(
                         Problem.NO_ANSWER,
                         "the keyspace " + keyspace + " does not serve this client: " + e.getMessage(),
-                        "check its name with 'kvctl keyspace list', and --user if it has users");
+                        "check its name and its condition with 'kvctl keyspace list'");
             }
+            outcome = "has its own users, and could not be read: " + e.getMessage();
         }
         return new Finding(
                 Problem.NOT_CHECKED,
-                "the keyspace " + keyspace + " serves reads. All other findings are about the whole cluster",
+                "the keyspace " + keyspace + " " + outcome + ". All other findings are about the whole cluster",
                 "run their commands without --keyspace and RAFTKV_KEYSPACE, unless they name a keyspace");
     }
 }

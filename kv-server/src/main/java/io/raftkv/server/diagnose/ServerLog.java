@@ -46,7 +46,7 @@ final class ServerLog {
     private static final Pattern PEER = Pattern.compile(" peer=(\\w+)");
     private static final int MAX_LINE_CHARS = 2_000;
 
-    /** A server checks its certificates before it logs that it has started. */
+    /** A server checks its certificates and opens its replicas before it logs that it has started. */
     private static final Duration STARTING = Duration.ofMinutes(1);
 
     private static final Rule FAILED =
@@ -75,6 +75,11 @@ final class ServerLog {
                     "^a member has lost entries that it had acknowledged",
                     "found a member with an older copy of its data",
                     "stop that member, and start it with --rebuild-from-peers"),
+            new Rule(
+                    Problem.KEYSPACE_DEGRADED,
+                    "^(a replica cannot run|giving up a damaged replica)(?!.*(No space left|OutOfMemoryError))",
+                    "lost a replica of a keyspace",
+                    "'kvctl keyspace list' shows whether it has been replaced"),
             new Rule(
                     Problem.DATA_DAMAGED,
                     "'A damaged member'|is damaged, so the server cannot tell",
@@ -115,11 +120,6 @@ final class ServerLog {
                     "^store has reached its quota",
                     "raised the alarm NOSPACE of a keyspace",
                     "'kvctl diagnose' says whether it is still active, and what to do"),
-            new Rule(
-                    Problem.KEYSPACE_DEGRADED,
-                    "^a replica cannot run|^giving up a damaged replica",
-                    "lost a replica of a keyspace",
-                    "'kvctl keyspace list' shows whether it has been replaced"),
             new Rule(
                     Problem.SERVER_ERROR,
                     "^losing lines of the audit log",
@@ -242,7 +242,8 @@ final class ServerLog {
         return line.time() != null
                 && started.time() != null
                 && line.time().plus(STARTING).isAfter(started.time())
-                && topic.rule().problem().name().startsWith("CERTIFICATE");
+                && (topic.rule().problem().name().startsWith("CERTIFICATE")
+                        || topic.rule().problem() == Problem.KEYSPACE_DEGRADED);
     }
 
     private void end(Problem problem) {

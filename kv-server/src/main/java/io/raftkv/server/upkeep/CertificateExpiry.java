@@ -49,13 +49,13 @@ public final class CertificateExpiry {
     public void register(MeterRegistry registry) {
         for (var own : certificates) {
             Gauge.builder("raftkv.certificate.start.timestamp", () -> seconds(own, X509Certificate::getNotBefore))
-                    .description("When the certificate that expires first becomes valid, in seconds since 1970")
+                    .description("When the certificate of the expiry timestamp becomes valid, in seconds since 1970")
                     .baseUnit("seconds")
                     .tag("port", own.port())
                     .register(registry);
             Gauge.builder("raftkv.certificate.expiry.timestamp", () -> seconds(own, X509Certificate::getNotAfter))
                     .description(
-                            "When the server's certificate, or before it one of its authorities, expires, in seconds since 1970")
+                            "When the server's certificate expires, or one of its authorities if that is more urgent, in seconds since 1970")
                     .baseUnit("seconds")
                     .tag("port", own.port())
                     .register(registry);
@@ -68,12 +68,22 @@ public final class CertificateExpiry {
 
     private static double seconds(TlsFiles own, Function<X509Certificate, Date> time) {
         try {
-            var expiresFirst = Collections.min(own.chain(), Comparator.comparing(X509Certificate::getNotAfter));
-            return time.apply(expiresFirst).toInstant().getEpochSecond();
+            return time.apply(mostUrgent(own.chain(), Instant.now()))
+                    .toInstant()
+                    .getEpochSecond();
         } catch (IllegalArgumentException unusable) {
             LOG.debug("could not read when a certificate is valid reason=\"{}\"", unusable.getMessage());
             return Double.NaN;
         }
+    }
+
+    /** The one that expires first, but a short-lived certificate that is renewed in time must not hide its authority. */
+    static X509Certificate mostUrgent(List<X509Certificate> chain, Instant now) {
+        return Collections.min(
+                chain,
+                Comparator.comparing(
+                                (X509Certificate each) -> warning(each, now).isEmpty())
+                        .thenComparing(X509Certificate::getNotAfter));
     }
 
     /** Checks once, and returns whether to check again. One thread must call this at the start, and then daily. */

@@ -61,11 +61,17 @@ class ServerLogTest {
     @CsvSource(delimiter = '|', textBlock = """
             store has reached its quota, the keyspace events refuses puts: raise the quota | ALARM
             a replica cannot run, and is replaced if its keyspace has a majority           | KEYSPACE_DEGRADED
-            giving up a damaged replica, which must be replaced; the others go on          | KEYSPACE_DEGRADED
             losing lines of the audit log; requests are still served                       | SERVER_ERROR
             """)
     void troubleOutsideTheFirstKeyspaceIsReported(String warning, Problem problem) {
         assertThat(problems(STARTED, line("WARN", warning))).containsExactly(problem);
+    }
+
+    @Test
+    void aReplicaThatIsGivenUpDuringTheStartDoesNotCondemnTheMember() {
+        var warning = line("WARN", "giving up a damaged replica, which must be replaced cause=see 'A damaged member'");
+
+        assertThat(problems(warning, STARTED)).containsExactly(Problem.KEYSPACE_DEGRADED);
     }
 
     @Test

@@ -25,7 +25,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateExpiryTest {
     private static final String PASSWORD = "changeit";
@@ -57,11 +57,11 @@ class CertificateExpiryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anAuthorityThatExpiresFirstSetsTheTime(boolean isInTheCertificatesFile) throws Exception {
+    @CsvSource({"false, 365", "true, 2"})
+    void anAuthorityThatExpiresSoonSetsTheTime(boolean isInTheCertificatesFile, String ownDays) throws Exception {
         var store = directory.resolve("keys.p12");
-        createKey(store, "-alias", "ca", "-dname", "CN=ca", "-ext", "bc:c", "-validity", "2");
-        createKey(store, "-alias", "server", "-dname", "CN=server", "-signer", "ca", "-validity", "365");
+        createKey(store, "-alias", "ca", "-dname", "CN=ca", "-ext", "bc:c", "-startdate", "-360d", "-validity", "365");
+        createKey(store, "-alias", "server", "-dname", "CN=server", "-signer", "ca", "-validity", ownDays);
         var keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
         var own = (X509Certificate) keys.getCertificate("server");
         var authority = (X509Certificate) keys.getCertificate("ca");

@@ -108,7 +108,7 @@ final class Endpoints {
      * Makes one attempt. Virtual threads complete the future.
      *
      * @param minPatience how long the server may need, if that is longer than for most requests
-     * @param timeLeft of the whole request
+     * @param timeLeft of the whole request; {@code minPatience} takes precedence
      */
     CompletableFuture<ClientResponse> call(ClientRequest.Builder request, Duration minPatience, Duration timeLeft) {
         String address;
@@ -127,8 +127,8 @@ final class Endpoints {
             channel = channels.computeIfAbsent(
                     address,
                     same -> connector.openLasting(Addresses.parse(address).getFirst(), WINDOW_BYTES));
-            long allowed = Math.min(maxPatienceNanos, Math.max(timeLeft.toNanos(), LEAST_PATIENCE.toNanos()));
-            patience = Math.min(allowed, Math.max(patienceNanos, minPatience.toNanos()));
+            long least = Math.max(minPatience.toNanos(), LEAST_PATIENCE.toNanos());
+            patience = Math.min(maxPatienceNanos, Math.max(least, Math.min(patienceNanos, timeLeft.toNanos())));
         }
         var options = CallOptions.DEFAULT
                 .withDeadlineAfter(patience, TimeUnit.NANOSECONDS)

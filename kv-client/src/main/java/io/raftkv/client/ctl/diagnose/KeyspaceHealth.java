@@ -32,12 +32,14 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
                                 + " names. If its replicas there are lost for good, run 'kvctl keyspace recover " + name
                                 + "', or if none is left, 'kvctl keyspace restore " + name + " FILE --replace " + name
                                 + "'");
-            case "degraded" ->
+            case "degraded" -> {
                 report(
                         Problem.KEYSPACE_DEGRADED,
                         name,
                         "has fewer working replicas than it should",
                         status + " says what it waits for; stop no machine until 'kvctl member ok-to-stop' agrees");
+                checkLeader(name);
+            }
             case "starting" ->
                 report(Problem.KEYSPACE_DEGRADED, name, "has not had a leader yet", status + " says what it waits for");
             default -> checkLeader(name);

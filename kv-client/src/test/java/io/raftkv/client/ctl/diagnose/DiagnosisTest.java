@@ -375,9 +375,10 @@ class DiagnosisTest {
         assertThat(findings().getFirst().cause()).endsWith("is 110 entries behind the leader");
     }
 
-    @Test
-    void keyspaceWithoutARunningReplicaIsNamedAlthoughNoMajorityCanRecordThat() {
-        a.metrics = "raftkv_keyspace_condition{keyspace=\"solo\",condition=\"ready\"} 1";
+    @ParameterizedTest
+    @ValueSource(strings = {"ready", "degraded"})
+    void keyspaceWithoutARunningReplicaIsNamedAlthoughNoMajorityCanRecordThat(String condition) {
+        a.metrics = "raftkv_keyspace_condition{keyspace=\"solo\",condition=\"" + condition + "\"} 1";
         a.leader = 0;
         b.isDown = true;
         c.isDown = true;
