@@ -117,6 +117,9 @@ class ClusterBackupIT {
                     .contains("is not a backup");
         }
         var cluster = new OperatedCluster(directory.resolve("restored"), 1);
+        byte[] saved = Files.readAllBytes(backup.resolve("events.db"));
+        Files.write(backup.resolve("events.db"), Arrays.copyOf(saved, saved.length - 32));
+        assertThat(kvutl("snapshot status " + backup).failed()).contains("events.db has no SHA-256 digest");
         Files.copy(backup.resolve("default.db"), backup.resolve("events.db"), StandardCopyOption.REPLACE_EXISTING);
         assertThat(kvutl(restore(cluster, 1)).failed())
                 .contains("events.db is not the snapshot that catalog.yaml lists");

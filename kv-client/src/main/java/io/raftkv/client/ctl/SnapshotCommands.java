@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -45,6 +46,7 @@ final class SnapshotCommands extends Subcommand {
             description =
                     "Saves a snapshot of one keyspace from a member that is current, or else with a warning. The file has"
                             + " etcd's format, and etcd's tools accept it, too.")
+    @SuppressWarnings("try") // the lock is only held
     int save(
             @Parameters(paramLabel = "FILE", description = "The file to write. An existing one is replaced.") Path file,
             @Option(
@@ -53,7 +55,8 @@ final class SnapshotCommands extends Subcommand {
                                     "Back up the whole cluster: FILE becomes a directory with a snapshot of each"
                                             + " keyspace. Needs only the role root of default. Fails if a keyspace is stale or missing.")
                     boolean isOfAll) {
-        try (var client = isOfAll ? kvctl().connectToFirstKeyspace() : kvctl().connect()) {
+        try (var unused = BackupLock.of(file);
+                var client = isOfAll ? kvctl().connectToFirstKeyspace() : kvctl().connect()) {
             if (isOfAll) {
                 return new ClusterBackup(kvctl(), client, err()).saveAs(file) ? 0 : 1;
             }
@@ -143,6 +146,7 @@ final class SnapshotCommands extends Subcommand {
         return switch (e) {
             case NoSuchFileException missing -> "no such directory";
             case AccessDeniedException denied -> "permission denied";
+            case DirectoryNotEmptyException inTheWay -> inTheWay.getFile() + " has other files; move it away";
             case FileSystemException other when other.getReason() != null -> other.getReason();
             default -> String.valueOf(e.getMessage());
         };

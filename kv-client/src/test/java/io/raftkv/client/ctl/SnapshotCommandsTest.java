@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotCommandsTest {
     private static final int DIGEST_BYTES = 32;
@@ -60,6 +62,33 @@ class SnapshotCommandsTest {
         assertThat(err.toString(UTF_8)).contains("is damaged or incomplete").hasLineCount(1);
         assertThat(directory).isDirectoryNotContaining(other -> !other.equals(file));
         assertThat(file).hasContent("former");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @SuppressWarnings("try") // the lock is only held
+    void aSecondCommandForTheSameNameIsRefusedAndTouchesNothing(boolean isOfAll) throws IOException {
+        var file = directory.resolve("snapshot");
+        var begun = Files.writeString(directory.resolve("snapshot.part"), "begun");
+        try (var server = FakeServer.that(Behaviour.ANSWERS);
+                var unused = BackupLock.of(file)) {
+            assertThat(run("--endpoints=" + server.endpoint(), "snapshot", "save", "--all-keyspaces=" + isOfAll, file))
+                    .isEqualTo(1);
+        }
+        assertThat(err.toString(UTF_8)).contains("another command is saving it").hasLineCount(1);
+        assertThat(begun).hasContent("begun");
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void theFilesOfAKilledCommandBlockNobodyAndAreRemoved() throws IOException {
+        Files.createFile(directory.resolve("snapshot.part"));
+        Files.createFile(directory.resolve("snapshot.part.lock"));
+        try (var server = FakeServer.that(Behaviour.ANSWERS)) {
+            assertThat(run("--endpoints=" + server.endpoint(), "snapshot", "save", directory.resolve("snapshot")))
+                    .isZero();
+        }
+        assertThat(directory.toFile().list()).containsExactly("snapshot");
     }
 
     @Test

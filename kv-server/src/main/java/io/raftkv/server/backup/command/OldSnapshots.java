@@ -21,8 +21,13 @@ record OldSnapshots(Path directory, String prefix) {
      * Deletes all but the newest ones.
      *
      * @return the deleted files
+     * @throws BackupException also if the directory is itself a backup, whose snapshots are of different keyspaces
      */
     List<Path> prune(int keep) throws BackupException {
+        if (Files.exists(directory.resolve(BackupCatalog.FILE))) {
+            throw new BackupException(directory + " has a " + BackupCatalog.FILE
+                    + ", so it is one backup that needs all its files; name the directory that contains the backups");
+        }
         try (var files = Files.list(directory)) {
             var snapshots = new ArrayList<Snapshot>();
             for (var file : files.filter(this::isSnapshot).toList()) {

@@ -68,6 +68,10 @@ final class SnapshotFileCommand implements Runnable {
             isCurrent &= keyspace.state() == BackupCatalog.State.CURRENT;
             if (keyspace.state() != BackupCatalog.State.MISSING) {
                 try (var snapshot = BackupFile.open(keyspace.fileIn(file))) {
+                    if (!snapshot.hasDigest()) {
+                        throw new BackupException(keyspace.fileIn(file)
+                                + " has no SHA-256 digest at its end: it is incomplete; copy the backup again");
+                    }
                     Restore.requireListed(file, keyspace, snapshot.digest(true));
                 }
                 print(SnapshotStatus.of(keyspace.fileIn(file)));

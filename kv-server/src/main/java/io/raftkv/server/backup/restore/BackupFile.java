@@ -62,7 +62,7 @@ public final class BackupFile implements AutoCloseable {
     }
 
     /** Whether there is a digest at the end of the file. */
-    boolean hasDigest() {
+    public boolean hasDigest() {
         return hasDigest;
     }
 

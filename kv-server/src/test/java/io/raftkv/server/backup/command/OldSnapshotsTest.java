@@ -1,6 +1,7 @@
 package io.raftkv.server.backup.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.server.backup.restore.BackupException;
 import java.io.IOException;
@@ -23,5 +24,15 @@ class OldSnapshotsTest {
 
         assertThat(new OldSnapshots(directory, "kv-").prune(2)).containsExactly(directory.resolve("kv-c.db"));
         assertThat(directory.toFile().list()).hasSize(4).doesNotContain("kv-c.db");
+    }
+
+    @Test
+    void theKeyspacesOfOneBackupAreNotOldSnapshots(@TempDir Path backup) throws IOException {
+        for (var name : List.of("catalog.yaml", "default.db", "events.db")) {
+            Files.createFile(backup.resolve(name));
+        }
+
+        assertThatThrownBy(() -> new OldSnapshots(backup, "").prune(1)).hasMessageContaining("is one backup");
+        assertThat(backup.toFile().list()).hasSize(3);
     }
 }
