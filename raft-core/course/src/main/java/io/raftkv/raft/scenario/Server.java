@@ -306,6 +306,8 @@ public final class Server {
                 backstage.referee().report("S" + id + " " + how);
                 backstage.tell(new Event.Ended(time, id, "has stopped"));
             }
+            case Trace.Event.Ended(long time, long self, var how)
+            when how.endsWith("in the middle of a write") -> {} // the loss of power follows
             case Trace.Event.Ended(long time, long self, var how) -> backstage.tell(new Event.Ended(time, id, how));
             default -> {} // told by the action that causes it
         }

@@ -19,7 +19,7 @@ public final class SnapshotForASlowFollower implements Scenario {
                 The log of S1 no longer began with entry 1. The earlier entries were contained in its durable state, and
                 a log that is never compacted would grow for ever. So S1 could not send the entries that S3 lacked. It
                 took a snapshot of its state and sent it in chunks. Chunks are separate from other messages, so
-                heartbeats continued.
+                heartbeats continue during a transfer that takes longer than this one.
 
                 S3 stored the chunks separately until all of them had arrived and were fsynced. Then it replaced
                 its log by an empty one that begins after the snapshot, and its state by the snapshot. A snapshot

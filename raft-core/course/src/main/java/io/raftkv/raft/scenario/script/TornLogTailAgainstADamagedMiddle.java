@@ -46,13 +46,10 @@ public final class TornLogTailAgainstADamagedMiddle implements Scenario {
         });
         Server torn = stage.server(3);
         stage.say("Now x is set to a large value. S3 loses power while it writes the entry.");
-        stage.network().hold(3, 1);
-        torn.disk().lieAboutForce();
+        torn.disk().tearNextWrite();
         stage.write(1, "x=" + LARGE_VALUE);
-        torn.crashWhileWriting();
-        stage.say("Any response that S3 has sent is lost, too. S3 restarts.");
-        stage.network().dropAllAndRelease();
-        torn.disk().repair();
+        stage.expect("S3 is down, and has not answered", !torn.isRunning());
+        stage.say("S3 restarts.");
         torn.start();
         stage.expectLog(3, "1/t1 2/t1 3/t1");
         stage.passHeartbeats(3);
