@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Schedules of faults are data: written, read, and made as short as can be. */
 class FaultScheduleTest {
@@ -163,6 +165,23 @@ class FaultScheduleTest {
         assertThatThrownBy(() -> Fault.parse("links loss 3")).hasMessageContaining("must have 'delay' as word 2");
         assertThatThrownBy(() -> Fault.parse("flapping 1ms ring")).hasMessageContaining("unknown partition 'ring'");
         assertThatThrownBy(() -> Fault.parse("membership leave S1")).hasMessageContaining("'leave'");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1ms flapping 0ms primaries S2                             | must be positive
+            1ms clock-strobe S2 128ms 0ms                             | must be positive
+            1ms clock-drift S1 -1000000ppm                            | from -900000 to 10000000
+            1ms disk-slow S1 -1ms                                     | must not be negative
+            1ms compact -1                                            | whole number from 0
+            1ms links delay 1ms 2ms loss 0.3 duplicates 0 bytes/s any | whole number from 0 to 100
+            -5ms kill S1                                              | must not be negative
+            99999999999999999999ms kill S1                            | not a possible time
+            """)
+    void impossibleValuesAreRefusedBeforeTheRun(String line, String reason) {
+        assertThatThrownBy(() -> FaultSchedule.parse(line))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason);
     }
 
     @Test

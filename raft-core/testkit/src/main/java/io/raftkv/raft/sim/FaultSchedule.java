@@ -49,7 +49,7 @@ public record FaultSchedule(List<Timed> faults) {
         if (timeAndFault.length < 2) {
             throw new IllegalArgumentException("'" + line + "' is not a time and a fault, such as 1500ms kill leaders");
         }
-        return new Timed(FaultText.readDuration(timeAndFault[0]), Fault.parse(timeAndFault[1]));
+        return new Timed(FaultText.readTime(timeAndFault[0]), Fault.parse(timeAndFault[1]));
     }
 
     /**

@@ -94,18 +94,25 @@ final class FaultText {
             case "pause" -> new Fault.Pause(words.nextTarget());
             case "resume" -> new Fault.Resume(words.nextTarget());
             case "flapping" ->
-                new Fault.Flapping(readDuration(words.next()), PartitionKind.parse(words.next()), readTargets(words));
+                new Fault.Flapping(readPeriod(words.next()), PartitionKind.parse(words.next()), readTargets(words));
             case "links" -> new Fault.Links(readConditions(words));
             case "link" -> new Fault.OneLink(new Link(words.nextServer(), words.nextServer()), readConditions(words));
             case "heal-network" -> new Fault.HealNetwork();
-            case "clock-drift" -> new Fault.ClockDrift(words.nextTarget(), readNumber(words.next(), PARTS_PER_MILLION));
+            case "clock-drift" ->
+                new Fault.ClockDrift(
+                        words.nextTarget(),
+                        readNumber(
+                                words.next(),
+                                PARTS_PER_MILLION,
+                                -SimulatedClock.MOST_LOST,
+                                SimulatedClock.MOST_GAINED));
             case "clock-jump" -> new Fault.ClockJump(words.nextTarget(), readDuration(words.next()));
             case "clock-freeze" -> new Fault.ClockFreeze(words.nextTarget());
             case "clock-strobe" ->
-                new Fault.ClockStrobe(words.nextTarget(), readDuration(words.next()), readDuration(words.next()));
+                new Fault.ClockStrobe(words.nextTarget(), readDuration(words.next()), readPeriod(words.next()));
             case "heal-clock" -> new Fault.HealClock(words.nextTarget());
-            case "disk-slow" -> new Fault.DiskSlow(words.nextTarget(), readDuration(words.next()));
-            case "disk-full" -> new Fault.DiskFull(words.nextTarget(), readNumber(words.next(), ""));
+            case "disk-slow" -> new Fault.DiskSlow(words.nextTarget(), readTime(words.next()));
+            case "disk-full" -> new Fault.DiskFull(words.nextTarget(), readNumber(words.next(), "", 0, Long.MAX_VALUE));
             case "disk-error-once" -> new Fault.DiskErrorOnce(words.nextTarget());
             case "disk-error" -> new Fault.DiskError(words.nextTarget());
             case "disk-lie" -> new Fault.DiskLie(words.nextTarget());
@@ -115,10 +122,10 @@ final class FaultText {
             case "transfer-leader" -> new Fault.TransferLeadership(readServerOrAny(words.next()));
             case "rebuild" -> new Fault.Rebuild(words.nextTarget());
             case "snapshot-now" -> new Fault.SnapshotNow(words.nextTarget());
-            case "compact" -> new Fault.Compact(readNumber(words.next(), ""));
-            case "defragment" -> new Fault.Defragment(words.nextTarget(), readDuration(words.next()));
+            case "compact" -> new Fault.Compact(readNumber(words.next(), "", 0, Long.MAX_VALUE));
+            case "defragment" -> new Fault.Defragment(words.nextTarget(), readTime(words.next()));
             case "no-space" -> new Fault.NoSpace(readSwitch(words.next()));
-            case "overload" -> new Fault.Overload(Integer.parseInt(words.next()));
+            case "overload" -> new Fault.Overload((int) readNumber(words.next(), "", 0, Integer.MAX_VALUE));
             case "slow-clients" -> readBadClients(Fault.BadClients.Kind.SLOW, words);
             case "suspended-clients" -> readBadClients(Fault.BadClients.Kind.SUSPENDED, words);
             case "greedy-clients" -> readBadClients(Fault.BadClients.Kind.GREEDY, words);
@@ -150,13 +157,45 @@ final class FaultText {
                 + MILLIS;
     }
 
-    static Duration readDuration(String text) {
-        BigDecimal millis = new BigDecimal(without(MILLIS, text));
-        return Duration.ofNanos(millis.movePointRight(NANO_DIGITS_OF_MILLIS).longValueExact());
+    private static Duration readDuration(String text) {
+        try {
+            BigDecimal millis = new BigDecimal(without(MILLIS, text));
+            return Duration.ofNanos(millis.movePointRight(NANO_DIGITS_OF_MILLIS).longValueExact());
+        } catch (NumberFormatException | ArithmeticException e) {
+            throw new IllegalArgumentException("'" + text + "' is not a possible time, such as 1500ms or 0.5ms", e);
+        }
     }
 
-    private static long readNumber(String text, String unit) {
-        return Long.parseLong(without(unit, text));
+    static Duration readTime(String text) {
+        Duration time = readDuration(text);
+        if (time.isNegative()) {
+            throw new IllegalArgumentException("'" + text + "' must not be negative");
+        }
+        return time;
+    }
+
+    private static Duration readPeriod(String text) {
+        Duration period = readDuration(text);
+        if (!period.isPositive()) {
+            throw new IllegalArgumentException("the period '" + text + "' must be positive");
+        }
+        return period;
+    }
+
+    private static int readPercent(String text) {
+        return (int) readNumber(text, "", 0, 100);
+    }
+
+    private static long readNumber(String text, String unit, long least, long most) {
+        try {
+            long number = Long.parseLong(without(unit, text));
+            if (number >= least && number <= most) {
+                return number;
+            }
+        } catch (NumberFormatException e) {
+            // The message below says more.
+        }
+        throw new IllegalArgumentException("'" + text + "' must be a whole number from " + least + " to " + most);
     }
 
     private static String without(String ending, String text) {
@@ -197,9 +236,9 @@ final class FaultText {
         Duration minDelay = readDuration(words.next());
         Duration maxDelay = readDuration(words.next());
         words.expect("loss");
-        int loss = Integer.parseInt(words.next());
+        int loss = readPercent(words.next());
         words.expect("duplicates");
-        int duplicates = Integer.parseInt(words.next());
+        int duplicates = readPercent(words.next());
         words.expect("bytes/s");
         String bytes = words.next();
         return new LinkConditions(
@@ -207,7 +246,7 @@ final class FaultText {
                 maxDelay,
                 loss,
                 duplicates,
-                bytes.equals(ANY) ? LinkConditions.UNLIMITED : Long.parseLong(bytes));
+                bytes.equals(ANY) ? LinkConditions.UNLIMITED : readNumber(bytes, "", 1, Long.MAX_VALUE));
     }
 
     private static Fault readBadClients(Fault.BadClients.Kind kind, Words words) {
@@ -218,9 +257,9 @@ final class FaultText {
         int client = readClientOrAll(words.next());
         var way = readWay(words.next());
         words.expect("delay");
-        Duration delay = readDuration(words.next());
+        Duration delay = readTime(words.next());
         words.expect("loss");
-        return new Fault.ClientLinks(client, way, delay, Integer.parseInt(words.next()));
+        return new Fault.ClientLinks(client, way, delay, readPercent(words.next()));
     }
 
     private static int readClientOrAll(String text) {

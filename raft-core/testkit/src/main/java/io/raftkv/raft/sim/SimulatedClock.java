@@ -16,8 +16,8 @@ public final class SimulatedClock {
     static final long NEVER = Long.MAX_VALUE;
 
     private static final long MILLION = 1_000_000;
-    private static final long MOST_LOST = 900_000;
-    private static final long MOST_GAINED = 10 * MILLION;
+    static final long MOST_LOST = 900_000;
+    static final long MOST_GAINED = 10 * MILLION;
 
     private final Simulation simulation;
     private final RandomGenerator random;
