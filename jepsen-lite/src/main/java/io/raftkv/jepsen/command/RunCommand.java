@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.common.LockFile;
 import io.raftkv.jepsen.node.NodeDraw;
 import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.node.NodeWorkloads;
@@ -9,6 +10,7 @@ import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
 import io.raftkv.jepsen.process.ProcessWorld;
 import io.raftkv.jepsen.process.SystemWorld;
+import io.raftkv.jepsen.report.CiReport;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.NodeProgram;
@@ -136,6 +138,7 @@ final class RunCommand extends Subcommand {
     private final NodeFlags nodeFlags = new NodeFlags();
 
     @Override
+    @SuppressWarnings("try") // the lock is only held
     public Integer call() throws IOException, InterruptedException {
         if (!world.equals(SIMULATION) && !world.equals(PROCESSES)) {
             throw badUsage("there is no world '" + world + "', only sim, process");
@@ -146,8 +149,15 @@ final class RunCommand extends Subcommand {
         if (world.equals(SIMULATION) && system == null && !processFlags.text().isEmpty()) {
             throw badUsage(processFlags.text().strip() + ": only for --world process");
         }
-        if (report != null) {
-            prepare(report);
+        try (var unused = report == null ? null : reserve(report)) {
+            return runTests();
+        }
+    }
+
+    private int runTests() throws IOException, InterruptedException {
+        if (system != null && report != null) {
+            // From here on, no error may leave the verdict of an earlier command for CI to find.
+            new CiReport(system.toString()).unfinished().writeTo(report);
         }
         if (runs < 1) {
             throw badUsage("--runs is " + runs + ", but must be at least 1: nothing would be tested");
@@ -303,8 +313,8 @@ final class RunCommand extends Subcommand {
         return new RunReport(out(), err(), flags.schedule(), processFlags.text(), report, nodeFlags.printsLogs());
     }
 
-    /** Checks that the report can be written, before a run that may take long. */
-    private void prepare(Path directory) {
+    /** Checks that the report can be written, before a run that may take long, and keeps other runs out of it. */
+    private LockFile reserve(Path directory) {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
@@ -312,6 +322,11 @@ final class RunCommand extends Subcommand {
         }
         if (!Files.isWritable(directory)) {
             throw badUsage("--report " + directory + ": this directory is not writable");
+        }
+        try {
+            return LockFile.of(directory.resolve(".jepsen-lite.lock"));
+        } catch (IOException e) {
+            throw badUsage("--report " + directory + ": " + e.getMessage());
         }
     }
 

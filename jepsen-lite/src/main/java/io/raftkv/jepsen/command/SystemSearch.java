@@ -140,8 +140,7 @@ final class SystemSearch {
 
     private void save(CiReport state) throws IOException {
         if (report.directory() != null) {
-            Files.writeString(report.directory().resolve("junit.xml"), state.junitXml());
-            Files.writeString(report.directory().resolve("summary.md"), state.summary());
+            state.writeTo(report.directory());
         }
     }
 

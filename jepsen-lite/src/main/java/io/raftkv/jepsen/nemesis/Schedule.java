@@ -134,6 +134,21 @@ public record Schedule(List<Step> steps) {
                         later.nemesis().equals(step.nemesis()) && later.at().compareTo(time) <= 0);
     }
 
+    /** The nemeses all of whose faults need time to have an effect, but get none in a run of this length. */
+    public List<String> nemesesWithoutTime(Duration length) {
+        var starts =
+                steps.stream().filter(step -> step.phase() == Step.Phase.START).toList();
+        var effective = starts.stream()
+                .filter(step -> !step.needsTime() || (step.at().compareTo(length) < 0 && !isOver(step, step.at())))
+                .map(Step::nemesis)
+                .collect(Collectors.toSet());
+        return starts.stream()
+                .map(Step::nemesis)
+                .distinct()
+                .filter(name -> !effective.contains(name))
+                .toList();
+    }
+
     /** The same without the steps after this time. */
     public Schedule until(Duration end) {
         return new Schedule(

@@ -88,6 +88,19 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
                 : List.of();
     }
 
+    /** Whether the fault leaves no trace if it is healed at once. A crash, for example, does. */
+    boolean needsTime() {
+        return fault instanceof Fault.Partition
+                || fault instanceof Fault.Flapping
+                || fault instanceof Fault.Links
+                || fault instanceof Fault.OneLink
+                || fault instanceof Fault.ClientLinks
+                || fault instanceof Fault.Pause
+                || fault instanceof Fault.ClockDrift
+                || fault instanceof Fault.ClockFreeze
+                || fault instanceof Fault.DiskSlow;
+    }
+
     /** The same step; a partition keeps only these servers. */
     Step among(Set<Long> servers) {
         Fault same = switch (fault) {

@@ -3,6 +3,9 @@ package io.raftkv.jepsen.report;
 import io.raftkv.common.Internal;
 import io.raftkv.jepsen.checker.Conclusion;
 import io.raftkv.jepsen.run.TestResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,13 +60,20 @@ public final class CiReport {
     public CiReport unfinished() {
         var copy = new CiReport(title);
         copy.rows.addAll(rows);
-        copy.addError("the command has not finished; if it no longer runs, it was killed, perhaps by a time limit");
+        copy.addError(
+                "the command has not finished; if it no longer runs, it was refused, or killed, perhaps by a time limit");
         return copy;
     }
 
     /** Adds a text to the summary. */
     public void addNote(String text) {
         notes.add(text);
+    }
+
+    /** Writes {@code junit.xml} and {@code summary.md}. */
+    public void writeTo(Path directory) throws IOException {
+        Files.writeString(directory.resolve("junit.xml"), junitXml());
+        Files.writeString(directory.resolve("summary.md"), summary());
     }
 
     /** One test case for each run. A run without a verdict counts as skipped. */

@@ -65,6 +65,10 @@ public final class Examination {
         if (plan.operations() instanceof Operations.All && idleClients > 0) {
             return new Verdict.Unknown(idleClients + " of " + spec.clients() + " clients never began an operation");
         }
+        var fleeting = plan.schedule().nemesesWithoutTime(spec.time());
+        if (!fleeting.isEmpty()) {
+            return new Verdict.Unknown("these faults ended as soon as they began: " + String.join(", ", fleeting));
+        }
         // A shrunk plan may lack faults of the whole run.
         return struckAll(
                 Nemeses.parse(spec.nemesis()),

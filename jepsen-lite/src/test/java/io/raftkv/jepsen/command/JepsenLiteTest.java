@@ -2,6 +2,7 @@ package io.raftkv.jepsen.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.common.LockFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JepsenLiteTest {
     private static final String GOOD = """
@@ -156,6 +158,37 @@ class JepsenLiteTest {
         run("run", "--within=1s", "--report=" + directory);
 
         assertThat(text(err)).contains("the report in " + directory + " is that of an earlier run");
+    }
+
+    @Test
+    @SuppressWarnings("try") // the lock is only held
+    void twoRunsDoNotShareAReport() throws IOException {
+        try (var unused = LockFile.of(directory.resolve(".jepsen-lite.lock"))) {
+            assertThat(run("run", "--time=1s", "--report=" + directory)).isEqualTo(2);
+        }
+
+        assertThat(text(err)).contains("another command is writing there");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aSystemFileWithAMistakeLeavesNoEarlierVerdictForCi() throws IOException {
+        Path verdict = Files.writeString(directory.resolve("junit.xml"), "<testsuite errors=\"0\"/>");
+        Path system = Files.writeString(directory.resolve("system.yaml"), "strat: server");
+
+        assertThat(run("run", "--system=" + system, "--report=" + directory)).isEqualTo(2);
+        assertThat(verdict).content().contains("errors=\"1\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"3000ms split start partition-one S2", "1000ms split start pause S2\n1000ms split end resume S2"
+            })
+    void aFaultThatLastsNoTimeHasTestedNothing(String steps) throws IOException {
+        Path schedule = Files.writeString(directory.resolve("faults"), steps);
+
+        assertThat(run("run", "--time=3s", "--schedule=" + schedule)).isEqualTo(2);
+        assertThat(text(out)).contains("these faults ended as soon as they began: split");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.SnapshotResult;
+import io.raftkv.common.LockFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -55,7 +56,8 @@ final class SnapshotCommands extends Subcommand {
                                     "Back up the whole cluster: FILE becomes a directory with a snapshot of each"
                                             + " keyspace. Needs only the role root of default. Fails if a keyspace is stale or missing.")
                     boolean isOfAll) {
-        try (var unused = BackupLock.of(file);
+        // Two commands would share NAME.part, and one could publish what the other has only begun.
+        try (var unused = LockFile.of(file.resolveSibling(file.getFileName() + ".part.lock"));
                 var client = isOfAll ? kvctl().connectToFirstKeyspace() : kvctl().connect()) {
             if (isOfAll) {
                 return new ClusterBackup(kvctl(), client, err()).saveAs(file) ? 0 : 1;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.client.FakeServer;
 import io.raftkv.client.FakeServer.Behaviour;
+import io.raftkv.common.LockFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -71,11 +72,13 @@ class SnapshotCommandsTest {
         var file = directory.resolve("snapshot");
         var begun = Files.writeString(directory.resolve("snapshot.part"), "begun");
         try (var server = FakeServer.that(Behaviour.ANSWERS);
-                var unused = BackupLock.of(file)) {
+                var unused = LockFile.of(directory.resolve("snapshot.part.lock"))) {
             assertThat(run("--endpoints=" + server.endpoint(), "snapshot", "save", "--all-keyspaces=" + isOfAll, file))
                     .isEqualTo(1);
         }
-        assertThat(err.toString(UTF_8)).contains("another command is saving it").hasLineCount(1);
+        assertThat(err.toString(UTF_8))
+                .contains("another command is writing there")
+                .hasLineCount(1);
         assertThat(begun).hasContent("begun");
         assertThat(file).doesNotExist();
     }

@@ -1,4 +1,4 @@
-package io.raftkv.client.ctl;
+package io.raftkv.common;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,30 +10,35 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Keeps two commands from saving under one name. Both would write {@code NAME.part}, and one could publish what the other has
- * only begun. The lock ends with its process, so a command that was killed blocks nobody.
+ * Keeps two commands from writing their results to one place, where each would take the other's files for its own. The lock ends
+ * with its process, so a command that was killed blocks nobody. On a file system without locks, it excludes nobody.
  */
-final class BackupLock implements AutoCloseable {
+@Internal
+public final class LockFile implements AutoCloseable {
     private final Path file;
     private final FileChannel channel;
 
-    private BackupLock(Path file, FileChannel channel) {
+    private LockFile(Path file, FileChannel channel) {
         this.file = file;
         this.channel = channel;
     }
 
-    /** @throws IOException if another command has the lock, or its file cannot be created */
-    static BackupLock of(Path backup) throws IOException {
-        Path file = backup.resolveSibling(backup.getFileName() + ".part.lock");
+    /**
+     * Creates the file if necessary, and locks it without waiting.
+     *
+     * @throws IOException if the file cannot be created; a {@link FileSystemException} with a reason if it is locked
+     */
+    public static LockFile of(Path file) throws IOException {
         var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (!lock(channel)) {
             channel.close();
             throw new FileSystemException(
-                    file.toString(),
                     null,
-                    "another command is saving it and has locked " + file + "; wait for it, or choose another name");
+                    null,
+                    "another command is writing there, and has locked " + file
+                            + "; wait for it, or choose another name");
         }
-        return new BackupLock(file, channel);
+        return new LockFile(file, channel);
     }
 
     private static boolean lock(FileChannel channel) {
@@ -42,10 +47,11 @@ final class BackupLock implements AutoCloseable {
         } catch (OverlappingFileLockException inThisProcess) {
             return false;
         } catch (IOException withoutLocks) {
-            return true; // some network file systems have none, and a backup there is better than no backup
+            return true; // some network file systems have none, and commands must still work there
         }
     }
 
+    /** Deletes the file, and ends the lock. */
     @Override
     public void close() {
         try (channel) {
@@ -53,7 +59,7 @@ final class BackupLock implements AutoCloseable {
             // Tells a command that has just opened this file that locking it would exclude nobody.
             channel.write(ByteBuffer.allocate(1));
         } catch (IOException notRemoved) {
-            // The disk may be full. That must not turn a saved backup into a failure, and the lock has ended.
+            // The disk may be full. That must not turn a finished command into a failure, and the lock has ended.
         }
     }
 }
