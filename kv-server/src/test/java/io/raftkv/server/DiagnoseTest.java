@@ -87,6 +87,10 @@ class DiagnoseTest {
                             .text())
                     .contains("the keyspace events has its own users")
                     .doesNotContain("CRITICAL");
+            assertThat(cluster.kvctl(1, "diagnose --interval=1ms --keyspace=events --user=root:other")
+                            .text())
+                    .contains("the keyspace events has its own users")
+                    .doesNotContain("CRITICAL");
         }
     }
 

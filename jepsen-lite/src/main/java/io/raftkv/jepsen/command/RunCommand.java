@@ -323,6 +323,9 @@ final class RunCommand extends Subcommand {
         if (!Files.isWritable(directory)) {
             throw badUsage("--report " + directory + ": this directory is not writable");
         }
+        if (Files.exists(directory.resolve("shrunk"))) {
+            err().println(directory.resolve("shrunk") + " is from an earlier run, until a shrink replaces it");
+        }
         try {
             return LockFile.of(directory.resolve(".jepsen-lite.lock"));
         } catch (IOException e) {

@@ -77,9 +77,6 @@ record RunReport(
             var saved = SavedRun.of(world.name(), world.plan(), result);
             Path page = RunDirectory.write(saved, result, again(world), retelling, directory);
             err.println("report: " + page + ", with history.jsonl, schedule.txt and run.json beside it");
-            if (Files.exists(directory.resolve("shrunk"))) {
-                err.println(directory.resolve("shrunk") + " is from an earlier run");
-            }
             if (!result.isViolated()) {
                 traces.delete(); // they are large
             }

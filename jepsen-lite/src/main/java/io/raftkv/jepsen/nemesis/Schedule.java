@@ -139,7 +139,7 @@ public record Schedule(List<Step> steps) {
         var starts =
                 steps.stream().filter(step -> step.phase() == Step.Phase.START).toList();
         var effective = starts.stream()
-                .filter(step -> !step.needsTime() || (step.at().compareTo(length) < 0 && !isOver(step, step.at())))
+                .filter(step -> !step.needsTime() || (step.at().compareTo(length) < 0 && !endsAtOnce(step)))
                 .map(Step::nemesis)
                 .collect(Collectors.toSet());
         return starts.stream()
@@ -147,6 +147,15 @@ public record Schedule(List<Step> steps) {
                 .distinct()
                 .filter(name -> !effective.contains(name))
                 .toList();
+    }
+
+    private boolean endsAtOnce(Step start) {
+        return steps.stream()
+                .skip(steps.indexOf(start) + 1L)
+                .anyMatch(later -> later.nemesis().equals(start.nemesis())
+                        && later.phase() == Step.Phase.END
+                        && later.moment() == Moment.AT_ONCE
+                        && later.at().equals(start.at()));
     }
 
     /** The same without the steps after this time. */

@@ -3,12 +3,14 @@ package io.raftkv.jepsen.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.common.LockFile;
+import io.raftkv.jepsen.nemesis.Schedule;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -189,6 +191,13 @@ class JepsenLiteTest {
 
         assertThat(run("run", "--time=3s", "--schedule=" + schedule)).isEqualTo(2);
         assertThat(text(out)).contains("these faults ended as soon as they began: split");
+    }
+
+    @Test
+    void aFaultWhoseEndWaitsForAMomentHasTime() {
+        var schedule = Schedule.parse("1000ms p start pause leaders\n1000ms@election p end resume all");
+
+        assertThat(schedule.nemesesWithoutTime(Duration.ofSeconds(5))).isEmpty();
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,10 +23,6 @@ import picocli.CommandLine.Option;
 final class DiagnoseClusterCommand extends Subcommand implements Callable<Integer> {
     /** Named in each request, so that a port or a host name for another keyspace refuses it. */
     private static final String FIRST_KEYSPACE = "default";
-
-    /** etcd answers a missing name or a wrong password with the last one. */
-    private static final List<String> REFUSALS_OF_USERS =
-            List.of("PERMISSION_DENIED", "UNAUTHENTICATED", "INVALID_ARGUMENT");
 
     @Option(
             names = {"-o", "--output"},
@@ -85,7 +82,7 @@ final class DiagnoseClusterCommand extends Subcommand implements Callable<Intege
         try (var client = kvctl().connect(kvctl().endpoints())) {
             client.get(Get.of("health"));
         } catch (KvException e) {
-            if (!REFUSALS_OF_USERS.contains(e.code())) {
+            if (!isAboutUser(e)) {
                 return new Finding(
                         Problem.NO_ANSWER,
                         "the keyspace " + keyspace + " does not serve this client: " + e.getMessage(),
@@ -97,5 +94,12 @@ final class DiagnoseClusterCommand extends Subcommand implements Callable<Intege
                 Problem.NOT_CHECKED,
                 "the keyspace " + keyspace + " " + outcome + ". All other findings are about the whole cluster",
                 "run their commands without --keyspace and RAFTKV_KEYSPACE, unless they name a keyspace");
+    }
+
+    /** etcd's code for a missing name or a wrong password is that of any invalid request. */
+    private static boolean isAboutUser(KvException refusal) {
+        return List.of("PERMISSION_DENIED", "UNAUTHENTICATED").contains(refusal.code())
+                || Stream.of("user name is empty", "authentication failed")
+                        .anyMatch(String.valueOf(refusal.getMessage())::contains);
     }
 }

@@ -57,10 +57,11 @@ class CertificateExpiryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 365", "true, 2"})
-    void anAuthorityThatExpiresSoonSetsTheTime(boolean isInTheCertificatesFile, String ownDays) throws Exception {
+    @CsvSource({"false, 730, -1d", "true, 2, -360d"})
+    void anAuthorityThatExpiresFirstOrSoonSetsTheTime(boolean isInTheCertificatesFile, String ownDays, String itsStart)
+            throws Exception {
         var store = directory.resolve("keys.p12");
-        createKey(store, "-alias", "ca", "-dname", "CN=ca", "-ext", "bc:c", "-startdate", "-360d", "-validity", "365");
+        createKey(store, "-alias", "ca", "-dname", "CN=ca", "-ext", "bc:c", "-startdate", itsStart, "-validity", "365");
         createKey(store, "-alias", "server", "-dname", "CN=server", "-signer", "ca", "-validity", ownDays);
         var keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
         var own = (X509Certificate) keys.getCertificate("server");

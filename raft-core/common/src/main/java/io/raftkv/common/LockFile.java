@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * Keeps two commands from writing their results to one place, where each would take the other's files for its own. The lock ends
- * with its process, so a command that was killed blocks nobody. On a file system without locks, it excludes nobody.
+ * with its process, so a command that was killed blocks nobody who may write its file. On a file system without locks, it excludes nobody.
  */
 @Internal
 public final class LockFile implements AutoCloseable {
@@ -29,6 +29,10 @@ public final class LockFile implements AutoCloseable {
      * @throws IOException if the file cannot be created; a {@link FileSystemException} with a reason if it is locked
      */
     public static LockFile of(Path file) throws IOException {
+        if (Files.exists(file) && !Files.isWritable(file)) {
+            throw new FileSystemException(
+                    null, null, "another user has created " + file + "; delete it if that command no longer runs");
+        }
         var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (!lock(channel)) {
             channel.close();

@@ -307,7 +307,7 @@ public final class Server {
                 backstage.tell(new Event.Ended(time, id, "has stopped"));
             }
             case Trace.Event.Ended(long time, long self, var how)
-            when how.endsWith("in the middle of a write") -> {} // the loss of power follows
+            when how.equals(SimulatedServer.TORN_WRITE) -> {} // the loss of power follows
             case Trace.Event.Ended(long time, long self, var how) -> backstage.tell(new Event.Ended(time, id, how));
             default -> {} // told by the action that causes it
         }

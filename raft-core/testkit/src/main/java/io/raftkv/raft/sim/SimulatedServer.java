@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class SimulatedServer<R> {
 
+    /** How the trace tells a torn write. An ordinary loss of power follows it. */
+    public static final String TORN_WRITE = "loses power in the middle of a write";
+
     /** A node with its environment, which is new at each start. */
     private record Running<R>(SimulatedEnvironment environment, RaftNode<R> node) {}
 
@@ -147,7 +150,7 @@ public final class SimulatedServer<R> {
 
     /** Cuts the server off from network, disk and time. The rest of its current turn has no effect. */
     private void endInTheMiddleOfAWrite(SimulatedEnvironment environment) {
-        end("loses power in the middle of a write");
+        end(TORN_WRITE);
         environment.end();
         simulation.schedule(0, () -> {
             if (running != null && running.environment().equals(environment)) {
