@@ -95,6 +95,18 @@ class SnapshotCommandsTest {
     }
 
     @Test
+    void aLinkInPlaceOfTheLockIsNotWrittenThrough() throws IOException {
+        var other = Files.createFile(directory.resolve("other"));
+        Files.createSymbolicLink(directory.resolve("snapshot.part.lock"), other);
+        try (var server = FakeServer.that(Behaviour.ANSWERS)) {
+            assertThat(run("--endpoints=" + server.endpoint(), "snapshot", "save", directory.resolve("snapshot")))
+                    .isEqualTo(1);
+        }
+        assertThat(err.toString(UTF_8)).contains("snapshot.part.lock belongs to somebody else");
+        assertThat(other).isEmptyFile();
+    }
+
+    @Test
     void whatNeedsTheServersFilesIsACommandOfKvutl() {
         assertThat(run("snapshot", "restore", "file", "--data-dir=data")).isEqualTo(2);
         assertThat(err)
