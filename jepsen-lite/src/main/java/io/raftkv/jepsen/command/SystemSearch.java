@@ -194,7 +194,6 @@ final class SystemSearch {
     /** Also a test that cannot be carried out, or is killed, must show in CI, in place of the files of an earlier one. */
     private int reported(Course course) throws IOException {
         try {
-            save(ci.unfinished());
             return course.run();
         } catch (RuntimeException | IOException | Error failed) {
             ci.addError(String.valueOf(failed.getMessage()));

@@ -320,20 +320,24 @@ final class SystemRun implements World, Retelling {
 
     /** Repeats the final reads of sets and counters until they are right and confirmed. The checker judges wrong ones. */
     private Verdict converge(List<ClientProcess> readers) {
+        var recovered = new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded");
+        if (!workload.converges()) {
+            return recovered;
+        }
         long end = now() + TO_CONVERGE.toNanos();
-        while (workload.converges()) {
+        while (true) {
             String silence = confirm(readers);
-            boolean isLast = now() >= end;
-            if (silence.isEmpty() && (isLast || check() instanceof Verdict.Valid)) {
-                break;
+            if (now() >= end) {
+                return silence.isEmpty()
+                        ? recovered
+                        : new Verdict.Invalid("the final reads were right once, but " + silence);
             }
-            if (isLast) {
-                return new Verdict.Invalid("the final reads were right once, but " + silence);
+            if (silence.isEmpty() && check() instanceof Verdict.Valid) {
+                return recovered;
             }
             ProcessRecovery.pause(BETWEEN_ROUNDS);
             var unused = readFinally(readers);
         }
-        return new Verdict.Valid("the servers were ready again, and a write and the final reads succeeded");
     }
 
     /** Asks again while the answers are right. Returns the reason if it asked and no round was answered, else "". */

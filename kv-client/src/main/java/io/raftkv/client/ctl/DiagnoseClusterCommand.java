@@ -21,8 +21,6 @@ import picocli.CommandLine.Option;
                 + " nothing is. Asks the endpoints and all other members, and changes nothing. With --data-dir or"
                 + " --log, examines only these files.")
 final class DiagnoseClusterCommand extends Subcommand implements Callable<Integer> {
-    /** Named in each request, so that a port or a host name for another keyspace refuses it. */
-    private static final String FIRST_KEYSPACE = "default";
 
     @Option(
             names = {"-o", "--output"},
@@ -67,11 +65,12 @@ final class DiagnoseClusterCommand extends Subcommand implements Callable<Intege
             logs.forEach(log -> arguments.add("--log=" + log));
             return KvutlCommand.run(List.of("diagnose"), arguments, spec.commandLine());
         }
-        // The other keyspaces have no members of their own, and remedies for the cluster would harm them.
-        var diagnosis = new Survey(endpoint -> kvctl().connectTo(FIRST_KEYSPACE, List.of(endpoint)), kvctl()::port)
+        // The other keyspaces have no members of their own, and remedies for the cluster would harm them. Requests name
+        // the first one, so that a port or a host name for another refuses them.
+        var diagnosis = new Survey(endpoint -> kvctl().connectTo(BackupCatalog.FIRST, List.of(endpoint)), kvctl()::port)
                 .run(kvctl().endpoints(), interval);
         var findings = new ArrayList<>(diagnosis.findings(maxClientRate));
-        if (!List.of("", FIRST_KEYSPACE).contains(kvctl().keyspace())) {
+        if (!List.of("", BackupCatalog.FIRST).contains(kvctl().keyspace())) {
             findings.add(readIn(kvctl().keyspace()));
         }
         return new Report(diagnosis.subject(), findings).print(format, kvctl().out());
