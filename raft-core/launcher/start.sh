@@ -18,6 +18,7 @@ esac
 
 # In a locale with another character set, such as that of a service without one, Java would garble every key, name and path that is
 # not ASCII.
+raftkv_callers_locale=${LC_ALL:-}
 if [ "$(locale charmap 2>/dev/null)" != UTF-8 ]; then
   if [ "$(uname)" = Darwin ]; then export LC_ALL=en_US.UTF-8; else export LC_ALL=C.UTF-8; fi
 fi
@@ -79,6 +80,9 @@ raftkv_use_other_core() {
 
 # Replaces this process with Java. Arguments: the JVM's flags, which those of RAFTKV_JAVA_OPTS override, then --, then the main
 # class and its arguments.
+#
+# With raftkv_quote_command=yes, prints the command instead, for `eval`. A launcher whose program starts those of the user prepares
+# that in a subshell: its own variables, such as `target` and `cache`, would otherwise replace those that the user has exported.
 raftkv_exec() {
   is_flag=yes
   for argument do
@@ -96,10 +100,23 @@ raftkv_exec() {
   set -- --enable-native-access=ALL-UNNAMED -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow "$@"
   # The image has no shell, and keeps these arguments in a file.
   if [ -n "${raftkv_print_arguments:-}" ]; then
-    printf '%s\n' "$@"
+    set -- printf '%s\n' "$@"
+  else
+    set -- "$java" "$@"
+  fi
+  if [ -n "${raftkv_quote_command:-}" ]; then
+    [ "${LC_ALL:-}" = "$raftkv_callers_locale" ] || printf 'export LC_ALL=%s; ' "$LC_ALL"
+    raftkv_quote exec "$@"
     exit
   fi
-  exec "$java" "$@"
+  exec "$@"
+}
+
+raftkv_quote() { # WORD...
+  for word do
+    case $word in *\'*) word=$(printf '%s\n' "$word" | sed "s/'/'\\\\''/g") ;; esac
+    printf "'%s' " "$word"
+  done
 }
 
 # shellcheck source-path=SCRIPTDIR

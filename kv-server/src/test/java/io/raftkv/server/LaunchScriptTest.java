@@ -139,6 +139,17 @@ class LaunchScriptTest {
         assertThat(run(List.of())).last().asString().startsWith("UTF-8 ");
     }
 
+    /** The programs of lock and watch inherit them. */
+    @Test
+    void kvctlKeepsTheVariablesOfItsCallerAndKnowsItsLocale() throws Exception {
+        program("java", JAVA + "echo \"$target $cache $self $java\" >>\"$CALLS\"\n");
+
+        var calls = run(List.of(), "kv-client/bin/kvctl", "target=a", "cache=b", "self=c", "java=d", "LC_ALL=C");
+
+        assertThat(calls.getLast()).isEqualTo("a b c d");
+        assertThat(calls.get(calls.size() - 2)).startsWith("UTF-8 ").contains(" -Draftkv.callers-locale=C ");
+    }
+
     @ParameterizedTest
     @CsvSource({"kv-server/bin/kv-server, kv-server", "kv-client/bin/kvctl, kv-client"})
     void changedSourcesAreBuiltOnce(String script, String module) throws Exception {

@@ -170,4 +170,25 @@ class LostLockTest {
                 .flatMap(process -> process.info().command())
                 .isPresent();
     }
+
+    @Test
+    void programGetsTheLocaleOfTheCallerOfTheLauncher() throws Exception {
+        for (var callers : List.of("C", "")) {
+            var kvctl = KvctlRun.process(
+                    "--endpoints=" + place.endpoint(),
+                    "lock",
+                    LONG_TTL,
+                    "job",
+                    "--",
+                    "sh",
+                    "-c",
+                    "echo ${LC_ALL-unset} >>$0",
+                    pids.toString());
+            kvctl.command().add(1, "-Draftkv.callers-locale=" + callers);
+            kvctl.environment().put("LC_ALL", "C.UTF-8");
+            assertThat(kvctl.start().waitFor()).isZero();
+        }
+
+        assertThat(Files.readAllLines(pids)).containsExactly("C", "unset");
+    }
 }

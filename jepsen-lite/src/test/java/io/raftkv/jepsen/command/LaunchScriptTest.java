@@ -23,6 +23,7 @@ class LaunchScriptTest {
               echo 'openjdk version "25.0.1"' >&2
             else
               locale charmap >"$CALLED"
+              echo "$target" >"$CALLED.target"
               printf '%s\n' "$@" >"$CALLED.arguments"
             fi
             """;
@@ -32,7 +33,7 @@ class LaunchScriptTest {
 
     /** Otherwise Java cannot open a file whose name is not ASCII. */
     @Test
-    void namesOfFilesAreReadAsUtf8WithoutALocale() throws IOException, InterruptedException {
+    void namesOfFilesAreReadAsUtf8WithoutALocaleAndOtherVariablesStay() throws IOException, InterruptedException {
         copy(Path.of("bin"), "jepsen-lite/bin", "jepsen-lite");
         copy(Path.of("../raft-core/launcher"), "raft-core/launcher", "start.sh", "java.sh", "build.sh", "cache.sh");
         Files.createDirectories(installation.resolve("jepsen-lite/target/lib"));
@@ -45,10 +46,12 @@ class LaunchScriptTest {
                 installation.resolve("jepsen-lite/bin/jepsen-lite").toString(), "list");
         builder.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
         builder.environment().put("JAVA_HOME", installation.resolve("jdk").toString());
+        builder.environment().put("target", "mine");
         builder.environment().put("CALLED", installation.resolve("called").toString());
         assertThat(builder.inheritIO().start().waitFor()).isZero();
 
         assertThat(installation.resolve("called")).hasContent("UTF-8");
+        assertThat(installation.resolve("called.target")).hasContent("mine");
         // The program suggests commands that work where it was called.
         assertThat(installation.resolve("called.arguments"))
                 .content()

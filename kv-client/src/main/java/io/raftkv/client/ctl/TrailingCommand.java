@@ -39,10 +39,19 @@ record TrailingCommand(CommandSpec spec, List<String> words) {
         try {
             BadUsage.requireUtf8(command);
             var builder = new ProcessBuilder(command).inheritIO();
+            restoreLocale(builder.environment());
             builder.environment().putAll(environment);
             return builder.start();
         } catch (IllegalArgumentException | IOException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** The launcher may have changed the locale for Java's sake. That would change what programs such as grep and sort print. */
+    private static void restoreLocale(Map<String, String> environment) {
+        String callers = System.getProperty("raftkv.callers-locale");
+        if (callers != null) {
+            environment.compute("LC_ALL", (name, ours) -> callers.isEmpty() ? null : callers);
         }
     }
 }
