@@ -7,7 +7,7 @@ import io.raftkv.client.Previous;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.Watcher;
-import io.raftkv.client.ctl.format.EtcdJson;
+import io.raftkv.client.ctl.format.GoString;
 import io.raftkv.client.ctl.syntax.LineScanner;
 import io.raftkv.client.ctl.syntax.MalformedTxnException;
 import java.io.BufferedReader;
@@ -89,17 +89,13 @@ final class WatchKeysCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
+    /** In quotation marks, as etcdctl passes them; a variable cannot contain every byte. */
     private static Map<String, String> environment(WatchEvent event) {
         return Map.of(
                 "ETCD_WATCH_REVISION", Long.toString(event.pair().modRevision()),
                 "ETCD_WATCH_EVENT_TYPE", '"' + event.type().name() + '"',
-                "ETCD_WATCH_KEY", quoted(event.pair().key()),
-                "ETCD_WATCH_VALUE", quoted(event.pair().value()));
-    }
-
-    /** In quotation marks, as etcdctl passes it; a variable cannot contain every byte. */
-    private static String quoted(ByteString bytes) {
-        return EtcdJson.quote(bytes.toStringUtf8());
+                "ETCD_WATCH_KEY", GoString.of(event.pair().key()),
+                "ETCD_WATCH_VALUE", GoString.of(event.pair().value()));
     }
 
     /** Each watch prints its events on a thread of its own. */

@@ -267,30 +267,8 @@ public record FieldsFormat(PrintStream out, ByteFormat text) implements OutputFo
         return quoted(ByteString.copyFromUtf8(value));
     }
 
-    /** In quotation marks and with escapes, on one line. Bytes that are not UTF-8 are escaped one by one. */
     private static String quoted(ByteString bytes) {
-        boolean isText = bytes.isValidUtf8();
-        var quoted = new StringBuilder("\"");
-        bytes.toString(isText ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1)
-                .codePoints()
-                .forEach(each -> {
-                    switch (each) {
-                        case '"' -> quoted.append("\\\"");
-                        case '\\' -> quoted.append("\\\\");
-                        case '\n' -> quoted.append("\\n");
-                        case '\r' -> quoted.append("\\r");
-                        case '\t' -> quoted.append("\\t");
-                        default -> {
-                            boolean isAscii = each < 0x80;
-                            if (!Character.isISOControl(each) && (isAscii || isText)) {
-                                quoted.appendCodePoint(each);
-                            } else {
-                                quoted.append(String.format(isAscii || !isText ? "\\x%02x" : "\\u%04x", each));
-                            }
-                        }
-                    }
-                });
-        return quoted.append('"').toString();
+        return GoString.of(bytes);
     }
 
     private void field(String name, Object value) {

@@ -1,0 +1,30 @@
+package io.raftkv.client.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.client.ctl.format.GoString;
+import io.raftkv.client.ctl.syntax.LineScanner;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class GoStringTest {
+
+    @Test
+    void escapesAreThoseOfEtcdctl() {
+        assertThat(GoString.of(ByteString.fromHex("61ffc3a4001b7f070a22c285f09f9880e282")))
+                .isEqualTo("\"a\\xffä\\x00\\x1b\\x7f\\a\\n\\\"\\u0085😀\\xe2\\x82\"");
+    }
+
+    @Test
+    void anyBytesCanBeReadBack() throws Exception {
+        var random = new Random(1);
+        for (int i = 0; i < 2_000; i++) {
+            var bytes = new byte[i % 20];
+            random.nextBytes(bytes);
+            var original = ByteString.copyFrom(bytes);
+
+            assertThat(new LineScanner(GoString.of(original)).words()).containsExactly(original);
+        }
+    }
+}
