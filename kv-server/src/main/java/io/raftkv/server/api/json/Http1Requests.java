@@ -136,6 +136,7 @@ final class Http1Requests extends ChannelDuplexHandler {
 
     private final class Writer implements ResponseWriter {
         private final ChannelHandlerContext context;
+        private final HttpVersion version;
         private boolean keepAlive;
 
         /** Whether the client waits for permission before it sends its body. */
@@ -143,6 +144,7 @@ final class Http1Requests extends ChannelDuplexHandler {
 
         Writer(ChannelHandlerContext context, HttpRequest request) {
             this.context = context;
+            this.version = request.protocolVersion();
             this.keepAlive =
                     HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
             this.expectsContinue = HttpUtil.is100ContinueExpected(request);
@@ -152,10 +154,15 @@ final class Http1Requests extends ChannelDuplexHandler {
         public void head(HttpResponse head) {
             // After a refusal, a client that was waiting may or may not send its body.
             keepAlive &= HttpUtil.isKeepAlive(head) && (isAnswering || !expectsContinue);
-            HttpUtil.setKeepAlive(head, keepAlive);
+            keepAlive &= closing == null;
             if (!HttpUtil.isContentLengthSet(head)) {
-                HttpUtil.setTransferEncodingChunked(head, true);
+                if (version.equals(HttpVersion.HTTP_1_0)) {
+                    keepAlive = false; // it has no chunks, so a stream ends with its connection
+                } else {
+                    HttpUtil.setTransferEncodingChunked(head, true);
+                }
             }
+            HttpUtil.setKeepAlive(head, keepAlive);
             var unused = context.write(head, context.voidPromise());
         }
 

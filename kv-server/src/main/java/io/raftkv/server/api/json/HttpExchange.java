@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
@@ -167,7 +168,7 @@ final class HttpExchange implements ServerStreams.Request {
         if (!isComplete) {
             return;
         }
-        var text = body.toString(StandardCharsets.UTF_8);
+        var bytes = body;
         charge.release(grantedBytes - (long) RequestGate.WEIGHT * body.readableBytes());
         finishRequest();
         if (methods == null) {
@@ -176,17 +177,18 @@ final class HttpExchange implements ServerStreams.Request {
             return;
         }
         try {
-            start(methods, text);
+            start(methods, bytes);
         } catch (StatusRuntimeException refused) {
             refuse(refused.getStatus());
         }
     }
 
-    private void start(JsonMethods all, String text) {
+    private void start(JsonMethods all, ByteBuf bytes) {
         var head = new JsonRequest(request);
         head.refuseOtherOrigins();
         var method = head.method(all);
         var metadata = head.metadata();
+        var text = JsonMessages.text(bytes);
         long values = text.chars()
                 .filter(each -> each == ',' || each == '{' || each == '[')
                 .count();
@@ -233,8 +235,12 @@ final class HttpExchange implements ServerStreams.Request {
     /** Keeps the connection, because a client that is still sending would not get the response otherwise. */
     private void refuseAsTooLarge() {
         finishRequest();
-        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
-        HttpUtil.setContentLength(response, 0);
+        var reason = Status.RESOURCE_EXHAUSTED.withDescription("the body has more than " + maxBytes + " bytes");
+        var text = Unpooled.copiedBuffer(JsonStatus.print(reason), StandardCharsets.UTF_8);
+        var response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, text);
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
+        HttpUtil.setContentLength(response, text.readableBytes());
         connection.eventLoop().execute(() -> send(response));
     }
 

@@ -23,6 +23,7 @@ import io.raftkv.client.proto.etcdserverpb.WatchResponse;
 import io.raftkv.server.observe.HttpEndpoints;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -117,6 +118,43 @@ class JsonOverHttpTest {
 
         assertThat(refused.statusCode()).isEqualTo(429);
         assertThat(refused.body()).contains("grpc: received message larger than max");
+    }
+
+    @Test
+    void aBodyFarBeyondTheLimitIsRefusedInJsonToo() throws Exception {
+        int limit = 2 * ClientPortsTest.config(0).limits().maxMessageBytes();
+
+        assertFailure(post("/v3/kv/put", " ".repeat(limit + 1)), 413, 8, "the body has more than " + limit + " bytes");
+    }
+
+    @Test
+    void base64MayHaveLineBreaks() throws Exception {
+        assertThat(post("/v3/kv/put", "{\"key\":\"Zm9v\\r\\nYQ==\\n\"}").body()).contains("\"key\":\"Zm9vYQ==\"");
+    }
+
+    @Test
+    void aBodyThatIsNotUtf8IsRefused() throws Exception {
+        var latin = HttpRequest.BodyPublishers.ofString("{\"key\":\"Zm9v\",\"a\":\"ä\"}", StandardCharsets.ISO_8859_1);
+
+        assertFailure(
+                client.send(request("/v3/kv/put").POST(latin).build(), BodyHandlers.ofString()),
+                400,
+                3,
+                "the request is not UTF-8; convert it to that encoding");
+    }
+
+    @Test
+    void aStreamHasNoChunksInHttp10() throws Exception {
+        var body = "{\"create_request\":{}}";
+        try (var socket = new Socket("localhost", ports.clientPorts().getFirst())) {
+            socket.getOutputStream()
+                    .write(("POST /v3/watch HTTP/1.0\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+                            .getBytes(StandardCharsets.UTF_8));
+            var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+
+            assertThat(lines.lines().dropWhile(line -> !line.isEmpty()).skip(1).findFirst())
+                    .contains("{\"result\":{\"created\":true}}");
+        }
     }
 
     @Test
