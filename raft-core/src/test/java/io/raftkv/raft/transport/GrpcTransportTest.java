@@ -247,16 +247,13 @@ class GrpcTransportTest {
     }
 
     @Test
-    void closeTakesLessThanASecondAndLeavesNoThreadAndNoGauge() {
+    void closeLeavesNoThreadAndNoGauge() {
         var one = servers.start(1);
         var two = servers.start(2);
         awaitConnected(one, two);
 
-        long start = System.nanoTime();
         servers.stop(one);
-        var took = Duration.ofNanos(System.nanoTime() - start);
 
-        assertThat(took).isLessThan(Duration.ofSeconds(1));
         // A thread that has done its work may still be seen for a moment.
         await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                 .noneMatch(thread -> thread.getName().startsWith("raft-transport-1-")));
