@@ -78,7 +78,7 @@ final class ProcessFlags {
             text.append(" --target ").append(TestSpec.quoted(target));
         }
         if (command != null) {
-            text.append(" --command '").append(command).append('\'');
+            text.append(" --command ").append(TestSpec.quoted(command));
         }
         if (!endpoints.isEmpty()) {
             text.append(" --endpoints ").append(String.join(",", endpoints));
@@ -125,8 +125,7 @@ final class ProcessFlags {
     }
 
     private Program started() {
-        return new Program.Foreign(
-                command == null ? List.of("etcd") : List.of(command.strip().split("\\s+")));
+        return new Program.Foreign(command == null ? List.of("etcd") : NodeProgram.words(command));
     }
 
     private Program running() {

@@ -293,7 +293,7 @@ final class RunCommand extends Subcommand {
         String workload = isGiven("--workload") ? flags.workload() : null;
         Draw draw = validated(() -> new Draw(workload, flags.nemesis()));
         var run = new SearchRun(reportOfRun(), flags.seed(), time);
-        ProcessOptions options = processOptions();
+        ProcessOptions options = processOptions(reportOfRun().logsOfSearch());
         if (world.equals(PROCESSES)) {
             return run.searchProcesses(ProcessDraw.of(options, workload, flags.nemesis()), options);
         }
@@ -305,8 +305,8 @@ final class RunCommand extends Subcommand {
                 : run.searchBothWorlds(draw, options);
     }
 
-    private ProcessOptions processOptions() {
-        return validated(() -> processFlags.options(reportOfRun().logs()));
+    private ProcessOptions processOptions(@Nullable Path logs) {
+        return validated(() -> processFlags.options(logs));
     }
 
     private RunReport reportOfRun() {
@@ -340,6 +340,6 @@ final class RunCommand extends Subcommand {
         };
         return world.equals(SIMULATION)
                 ? SimulatedWorld.of(plan, Build.CORRECT)
-                : ProcessWorld.of(plan, processOptions(), progress, false);
+                : ProcessWorld.of(plan, processOptions(reportOfRun().logs()), progress, false);
     }
 }

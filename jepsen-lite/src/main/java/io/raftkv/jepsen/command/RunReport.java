@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,27 @@ record RunReport(
     @Nullable
     Path logs() {
         return directory == null ? null : directory.resolve(LOGS);
+    }
+
+    /** The same during a search. A failed run may turn out not to count, and must then leave an older report as it is. */
+    @Nullable
+    Path logsOfSearch() {
+        return directory == null ? null : directory.resolve("unconfirmed-logs");
+    }
+
+    /** Makes the output that a search has kept a part of the report. */
+    void confirmLogsOfSearch() throws IOException {
+        Path from = logsOfSearch();
+        Path to = logs();
+        if (from != null && to != null && Files.isDirectory(from)) {
+            Files.createDirectories(to);
+            try (var files = Files.list(from)) {
+                for (Path file : files.toList()) {
+                    Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+            Files.delete(from);
+        }
     }
 
     /** Runs the plan of a world. */

@@ -28,8 +28,7 @@ final class SavedRuns {
             throw new ParameterException(
                     command,
                     file + ": it ran in the world " + saved.world()
-                            + ", where runs cannot be repeated exactly; for a similar run: "
-                            + saved.plan().spec().commandLine(saved.world()));
+                            + ", where runs cannot be repeated exactly; the index.html of its report has the command for a similar run");
         }
         if (saved.plan().spec().program() != null) {
             try {

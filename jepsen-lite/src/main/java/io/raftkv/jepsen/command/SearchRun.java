@@ -8,6 +8,7 @@ import io.raftkv.jepsen.process.ProcessOptions;
 import io.raftkv.jepsen.process.ProcessTrial;
 import io.raftkv.jepsen.process.ProcessWorld;
 import io.raftkv.jepsen.process.RealRuns;
+import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.run.Draw;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.TestResult;
@@ -155,7 +156,11 @@ final class SearchRun {
         }
         TestResult violation = found.get();
         new Outcome(violation).printSummary(out, seconds);
-        return report.conclude(Objects.requireNonNull(violated.get(violation.spec())), violation);
+        World world = Objects.requireNonNull(violated.get(violation.spec()));
+        if (!(world instanceof ReplayableWorld)) {
+            report.confirmLogsOfSearch();
+        }
+        return report.conclude(world, violation);
     }
 
     private void explainUnknown(TestResult result) {

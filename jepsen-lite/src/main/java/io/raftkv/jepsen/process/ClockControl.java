@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** Sets the clocks of servers. For one thread at a time. */
@@ -31,6 +32,11 @@ interface ClockControl {
      */
     default String reading(ServerLocation server) {
         return "";
+    }
+
+    /** Whether a setting has any effect on these processes of one server. */
+    default boolean isObeyedBy(List<TestedProcess> processes) {
+        return true;
     }
 
     /** Why clocks cannot be set; empty if they can. */

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,7 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Scanner;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /**
  * Sets the clocks of whole processes with libfaketime, which changes what the JVM takes for the monotonic clock, and
@@ -30,6 +33,9 @@ final class FaketimeClocks implements ClockControl {
             "/usr/lib64/faketime/libfaketimeMT.so.1",
             "/usr/local/lib/faketime/libfaketimeMT.so.1");
 
+    /** How each program that Go has built begins a section. Such a program reads the clock without the C library. */
+    private static final String OF_GO = "\u00ff Go buildinf:";
+
     private static final double MILLION = 1_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -46,6 +52,9 @@ final class FaketimeClocks implements ClockControl {
             PLACES.stream().filter(path -> Files.exists(Path.of(path))).findFirst();
     private final LongSupplier machine;
     private final Map<Long, Clock> clocks = new HashMap<>();
+
+    /** For each executable file, whether Go has built it. Finding that out takes long enough to delay faults. */
+    private final Map<Path, Boolean> isOfGo = new HashMap<>();
 
     /** Sets clocks by the machine's. */
     FaketimeClocks() {
@@ -152,6 +161,32 @@ final class FaketimeClocks implements ClockControl {
         return clock.rate == 1
                 ? difference
                 : difference + String.format(Locale.ROOT, " and runs at %.1f %% of its speed", 100 * clock.rate);
+    }
+
+    /** Whether all of them have loaded libfaketime, and none is a program of Go. */
+    @Override
+    public boolean isObeyedBy(List<TestedProcess> processes) {
+        var all = processes.stream().flatMap(process -> process.own().stream()).toList();
+        return !all.isEmpty() && all.stream().allMatch(process -> isObeyedBy(process) || !process.isAlive());
+    }
+
+    private boolean isObeyedBy(ProcessHandle process) {
+        Path files = Path.of("/proc", Long.toString(process.pid()));
+        try {
+            Path executable = Files.readSymbolicLink(files.resolve("exe"));
+            if (!isOfGo.containsKey(executable)) {
+                isOfGo.put(executable, contains(files.resolve("exe"), OF_GO));
+            }
+            return !isOfGo.getOrDefault(executable, true) && contains(files.resolve("maps"), "libfaketime");
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    private static boolean contains(Path file, String text) throws IOException {
+        try (var scanner = new Scanner(file, StandardCharsets.ISO_8859_1)) {
+            return scanner.findWithinHorizon(Pattern.compile(text, Pattern.LITERAL), 0) != null;
+        }
     }
 
     @Override

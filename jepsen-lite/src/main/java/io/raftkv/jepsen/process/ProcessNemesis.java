@@ -101,11 +101,13 @@ final class ProcessNemesis {
             case Fault.HealNetwork() -> done(this::updateLinks);
             case Fault.ClientLinks links -> done(this::updateClientLinks);
             case Fault.HealClients() -> done(this::updateClientLinks);
-            case Fault.ClockDrift(var target, var parts) -> each(target, id -> clocks.drift(servers.place(id), parts));
-            case Fault.ClockJump(var target, var by) -> each(target, id -> clocks.jump(servers.place(id), by));
-            case Fault.ClockFreeze(var target) -> each(target, id -> clocks.drift(servers.place(id), STANDS_STILL));
+            case Fault.ClockDrift(var target, var parts) ->
+                setClocks(target, id -> clocks.drift(servers.place(id), parts));
+            case Fault.ClockJump(var target, var by) -> setClocks(target, id -> clocks.jump(servers.place(id), by));
+            case Fault.ClockFreeze(var target) ->
+                setClocks(target, id -> clocks.drift(servers.place(id), STANDS_STILL));
             case Fault.ClockStrobe(var target, var by, var every) ->
-                each(target, id -> done(() -> strobe(id, by, every)));
+                setClocks(target, id -> done(() -> strobe(id, by, every)));
             case Fault.HealClock(var target) -> healClocks(target);
             default -> own.inject(fault, onLateHit);
         };
@@ -116,20 +118,24 @@ final class ProcessNemesis {
      * concerns no clock.
      */
     List<String> clocksAfter(Fault fault) {
-        boolean isOfClocks = switch (fault) {
-            case Fault.ClockDrift drift -> true;
-            case Fault.ClockJump jump -> true;
-            case Fault.ClockFreeze freeze -> true;
-            case Fault.ClockStrobe strobe -> true;
-            case Fault.HealClock heal -> true;
-            default -> false;
-        };
-        return !isOfClocks
-                ? List.of()
-                : servers.ids().stream()
-                        .map(id -> clocks.reading(servers.place(id)))
+        return SystemFaults.isOfClocks(fault) || fault instanceof Fault.HealClock
+                ? servers.ids().stream()
+                        .map(this::clockOf)
                         .filter(reading -> !reading.isEmpty())
-                        .toList();
+                        .toList()
+                : List.of();
+    }
+
+    private String clockOf(long id) {
+        String reading = clocks.reading(servers.place(id));
+        return reading.isEmpty() || clocks.isObeyedBy(servers.processesOf(id))
+                ? reading
+                : "S" + id
+                        + " is unchanged: the server does not run, or ignores libfaketime, as static programs and those of Go do";
+    }
+
+    private boolean setClocks(Target target, LongPredicate set) {
+        return each(target, id -> set.test(id) && clocks.isObeyedBy(servers.processesOf(id)));
     }
 
     /** Heals everything: links, clocks and disks work, and every server runs. */

@@ -7,10 +7,12 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,9 @@ final class RealServers implements ServerProcesses, AutoCloseable {
     private final Map<Long, Integer> incarnations = new ConcurrentHashMap<>();
     private final TreeSet<Long> paused = new TreeSet<>();
 
+    /** For each process that was paused and still runs, what {@link TestedProcess#resumeIfTesterDies} has started. */
+    private final Map<TestedProcess, TestedProcess> resumers = new HashMap<>();
+
     /** Members and future members, which are restarted when everything is healed. */
     private final TreeSet<Long> wanted = new TreeSet<>();
 
@@ -66,6 +72,7 @@ final class RealServers implements ServerProcesses, AutoCloseable {
     private final List<String> unexpectedExits = new ArrayList<>();
     private final KvClient asker;
     private final KvClient operator;
+    private boolean hasAnyAnswered;
 
     RealServers(
             ProcessOptions options,
@@ -154,6 +161,11 @@ final class RealServers implements ServerProcesses, AutoCloseable {
         }
         recordExits();
         return running.containsKey(id);
+    }
+
+    @Override
+    public List<TestedProcess> processesOf(long id) {
+        return Stream.ofNullable(running.get(id)).toList();
     }
 
     /** The number of starts of a server, by which a client notices a restart. */
@@ -296,6 +308,7 @@ final class RealServers implements ServerProcesses, AutoCloseable {
             return false;
         }
         process.kill();
+        Optional.ofNullable(resumers.remove(process)).ifPresent(TestedProcess::kill);
         return true;
     }
 
@@ -304,6 +317,7 @@ final class RealServers implements ServerProcesses, AutoCloseable {
         if (!isRunning(id)) {
             return false;
         }
+        resumers.computeIfAbsent(process(id), TestedProcess::resumeIfTesterDies);
         process(id).pause();
         return paused.add(id);
     }
@@ -339,7 +353,7 @@ final class RealServers implements ServerProcesses, AutoCloseable {
                 wanted.remove(entry.getKey());
             } else if (wanted.contains(entry.getKey())) {
                 unexpectedExits.add("S" + entry.getKey() + " ended by itself with exit status " + process.exitCode()
-                        + "; its last output: " + lastLine(place(entry.getKey())));
+                        + outputOf(place(entry.getKey())));
             }
             return true;
         });
@@ -360,11 +374,26 @@ final class RealServers implements ServerProcesses, AutoCloseable {
     }
 
     static String lastLine(Path log) {
+        return linesOf(log).getLast();
+    }
+
+    /** A program that refuses its flags names the cause first, and then prints its usage. */
+    private String outputOf(ServerLocation place) {
+        var lines = linesOf(place.log());
+        return (hasAnyAnswered || lines.size() == 1 ? "" : "; its first output: " + lines.getFirst())
+                + "; its last output: " + lines.getLast();
+    }
+
+    /** The lines that are not blank, or else one word for the reason. */
+    private static List<String> linesOf(Path log) {
         try {
-            var lines = Files.readAllLines(log);
-            return lines.isEmpty() ? "nothing" : lines.getLast();
+            var lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+            return lines.isEmpty() ? List.of("nothing") : lines;
         } catch (IOException unreadable) {
-            return "unknown";
+            return List.of("unknown");
         }
     }
 
@@ -375,6 +404,7 @@ final class RealServers implements ServerProcesses, AutoCloseable {
             if (!paused.contains(id)) {
                 try {
                     statuses.put(id, asker.status(endpoint(network, place(id))));
+                    hasAnyAnswered = true;
                     // The server has new data, or has accepted its own because the damage was in a redundant copy.
                     damaged.remove(id);
                     refusing.remove(id);
@@ -401,5 +431,6 @@ final class RealServers implements ServerProcesses, AutoCloseable {
         asker.close();
         operator.close();
         List.copyOf(running.keySet()).forEach(this::kill);
+        resumers.values().forEach(TestedProcess::kill);
     }
 }

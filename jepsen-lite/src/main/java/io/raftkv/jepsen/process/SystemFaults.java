@@ -4,28 +4,19 @@ import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.system.SystemDescription;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.PartitionKind;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Scanner;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The faults that are possible with any described system, and the count of those that took effect. For the thread of the faults. */
 final class SystemFaults implements OwnFaults {
-    /** How each program that Go has built begins a section. Such a program reads the clock without the C library. */
-    private static final String OF_GO = "\u00ff Go buildinf:";
-
     private final SystemDescription system;
-    private final SystemServers servers;
     private final ProcessNetwork network;
 
     /** For each nemesis, whether each of its faults so far has taken effect. */
@@ -34,9 +25,8 @@ final class SystemFaults implements OwnFaults {
     /** The nemeses whose partitions are in force. */
     private final Set<String> cutting = new HashSet<>();
 
-    SystemFaults(SystemDescription system, SystemServers servers, ProcessNetwork network) {
+    SystemFaults(SystemDescription system, ProcessNetwork network) {
         this.system = system;
-        this.servers = servers;
         this.network = network;
     }
 
@@ -93,9 +83,7 @@ final class SystemFaults implements OwnFaults {
         injection.accept(nemesis -> {
             if (isCut) {
                 cutting.add(nemesis);
-            } else if (nemesis.equals(step.nemesis())
-                    && !(step.fault() instanceof Fault.Restart)
-                    && (!isOfClocks(step.fault()) || obeyFaketime())) {
+            } else if (nemesis.equals(step.nemesis()) && !(step.fault() instanceof Fault.Restart)) {
                 hit(nemesis);
             }
         });
@@ -112,27 +100,6 @@ final class SystemFaults implements OwnFaults {
         List<Boolean> all = effects.get(nemesis);
         if (all != null) {
             all.set(all.size() - 1, true);
-        }
-    }
-
-    /** Whether all processes of the servers have loaded libfaketime, and none is a program of Go. */
-    private boolean obeyFaketime() {
-        var processes = servers.ids().stream()
-                .flatMap(id -> servers.processesOf(id).stream())
-                .flatMap(process -> process.own().stream())
-                .toList();
-        return !processes.isEmpty()
-                && processes.stream()
-                        .allMatch(process -> (has(process, "maps", "libfaketime") && !has(process, "exe", OF_GO))
-                                || !process.isAlive());
-    }
-
-    private static boolean has(ProcessHandle process, String file, String text) {
-        try (var scanner =
-                new Scanner(Path.of("/proc", Long.toString(process.pid()), file), StandardCharsets.ISO_8859_1)) {
-            return scanner.findWithinHorizon(Pattern.compile(text, Pattern.LITERAL), 0) != null;
-        } catch (IOException ended) {
-            return false;
         }
     }
 

@@ -100,7 +100,7 @@ final class SystemRun implements World, Retelling {
                 system, machines, clocks, setsClocks, spec.seed(), names -> recorder.observed("leaders", names));
         temp.atEnd(servers::close);
         temp.atEnd(timer.executor()::shutdownNow);
-        this.faults = new SystemFaults(system, servers, machines.network());
+        this.faults = new SystemFaults(system, machines.network());
         this.nemesis =
                 new ProcessNemesis(servers, machines.network(), clocks, faults, timer.executor(), timer::failedLater);
         for (int number = 0; number < Math.max(spec.clients(), spec.nodes()); number++) {

@@ -176,8 +176,8 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
         return paused.contains(id);
     }
 
-    /** None if the server does not run. */
-    List<TestedProcess> processesOf(long id) {
+    @Override
+    public List<TestedProcess> processesOf(long id) {
         Incarnation server = running.get(id);
         return server == null ? List.of() : server.processes();
     }

@@ -80,6 +80,19 @@ record TestedProcess(Process process, boolean isWrapped) {
         signal("STOP");
     }
 
+    /**
+     * Starts a shell that sends SIGCONT when its input ends, which means that the tester is gone. A paused {@link TiedServer} could
+     * not notice that. The caller must kill the shell in the end.
+     */
+    TestedProcess resumeIfTesterDies() {
+        return start(
+                Launch.of(List.of("sh", "-c", "read -r line; kill -s CONT " + ids()), Map.of()), builder -> builder);
+    }
+
+    private String ids() {
+        return own().stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
+    }
+
     /** Sends SIGCONT. */
     void resume() {
         signal("CONT");
@@ -94,7 +107,7 @@ record TestedProcess(Process process, boolean isWrapped) {
 
     private void signal(String name) {
         signalGroup(name, own());
-        String ids = own().stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
+        String ids = ids();
         if (!ids.isEmpty()) {
             // One of them may have ended in the meantime.
             Shell.run("sh", "-c", "for id in " + ids + "; do kill -s " + name + " $id || ! kill -s 0 $id; done");

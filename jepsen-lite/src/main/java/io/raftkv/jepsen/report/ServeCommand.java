@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.report;
 
 import io.raftkv.common.Internal;
+import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -47,6 +48,11 @@ public final class ServeCommand implements Callable<Integer> {
             spec.commandLine().getOut().println("Reports of " + directory + ": " + server.address() + " (Ctrl-C ends)");
             spec.commandLine().getOut().flush();
             new CountDownLatch(1).await();
+        } catch (BindException busy) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "cannot listen on port " + port + ": " + busy.getMessage()
+                            + "; choose another with --port, or 0 for any");
         } catch (InterruptedException asked) {
             Thread.currentThread().interrupt();
         }

@@ -7,6 +7,8 @@ import io.raftkv.jepsen.nemesis.Schedule;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -475,6 +477,32 @@ class JepsenLiteTest {
         assertThat(run("check", "--format=edn", "--model=register", "--time-limit=9000h", file.toString()))
                 .isEqualTo(2);
         assertThat(text(err)).contains("a time must be less than a year");
+    }
+
+    @Test
+    void busyPortOfServeIsBadUsage() throws IOException {
+        try (var busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(run("serve", directory.toString(), "--port=" + busy.getLocalPort()))
+                    .isEqualTo(2);
+        }
+        assertThat(text(err)).contains("choose another with --port").doesNotContain("this is a bug");
+    }
+
+    @Test
+    void searchWhoseServersDoNotStartLeavesTheLogsOfAnOlderReport() throws IOException {
+        Path older = Files.writeString(
+                Files.createDirectory(directory.resolve("logs")).resolve("n1.log"), "evidence");
+
+        assertThat(run(
+                        "run",
+                        "--world=process",
+                        "--target=sh -c 'echo no; exit 1'",
+                        "--within=1m",
+                        "--report=" + directory))
+                .isEqualTo(2);
+
+        assertThat(older).hasContent("evidence");
+        assertThat(directory.resolve("unconfirmed-logs")).isNotEmptyDirectory();
     }
 
     private Path file(String name, String text) throws IOException {

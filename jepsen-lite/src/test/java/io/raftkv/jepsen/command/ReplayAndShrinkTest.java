@@ -123,7 +123,7 @@ class ReplayAndShrinkTest {
 
         assertThat(run("replay", file.toString())).isEqualTo(JepsenLite.UNKNOWN);
         assertThat(errors())
-                .contains(file + ": it ran in the world process", "run --world process --workload register");
+                .contains(file + ": it ran in the world process", "the index.html of its report");
     }
 
     private int run(String... arguments) {

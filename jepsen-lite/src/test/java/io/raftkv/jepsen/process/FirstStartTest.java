@@ -22,4 +22,14 @@ class FirstStartTest {
                 .asString()
                 .contains("start", "ended by itself with exit status 7", "no room here");
     }
+
+    @Test
+    void causeIsShownEvenIfAUsageAndBlankLinesFollowIt() {
+        var program = new Program.Foreign(List.of("sh", "-c", "printf 'no such flag\\n\\377\\nusage\\n\\n'; exit 2"));
+        var options = new ProcessOptions(program, NetworkKind.PROXY, ClockKind.SERVER, null);
+
+        var result = ProcessWorld.run(TestSpec.of("register", "none", 1), Schedule.NONE, options, line -> {});
+
+        assertThat(result.findings()).asString().contains("its first output: no such flag; its last output: usage");
+    }
 }

@@ -4,11 +4,14 @@ import static io.raftkv.jepsen.process.GoodRun.assertGood;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.process.ProcessOptions.ClockKind;
 import io.raftkv.jepsen.process.ProcessOptions.NetworkKind;
+import io.raftkv.jepsen.run.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,5 +74,23 @@ class SystemFaultsIT {
                 5500ms pause start pause S3
                 7500ms pause end resume all
                 """, new ProcessOptions(etcd, NetworkKind.PROXY, ClockKind.SERVER, LOGS));
+    }
+
+    @Test
+    void clockFaultsThatAServerOfGoIgnoresGiveNoVerdict() {
+        assumeTrue(Shell.knows("etcd"), "needs etcd on the path (Debian: etcd-server)");
+        assumeTrue(new FaketimeClocks().objection().isEmpty(), "needs libfaketime (Debian: faketime)");
+        var options =
+                new ProcessOptions(new Program.Foreign(List.of("etcd")), NetworkKind.PROXY, ClockKind.FAKETIME, null);
+        var spec = TestSpec.of("register", "clock-jump", 1).time(Duration.ofSeconds(3));
+
+        var result = ProcessWorld.run(
+                spec, Schedule.parse("500ms clock-jump start clock-jump all 60000ms"), options, line -> {});
+
+        assertThat(result.isGood()).isFalse();
+        assertThat(result.isViolated()).isFalse();
+        assertThat(result.findings())
+                .anyMatch(finding -> finding.check().equals("test")
+                        && finding.verdict().explanation().contains("clock-jump"));
     }
 }
