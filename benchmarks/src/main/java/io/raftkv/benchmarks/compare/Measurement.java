@@ -45,6 +45,11 @@ public record Measurement(long operations, long errors, long nanos, long p50, lo
         return new Measurement(n[0], n[1], n[2], n[3], n[4], n[5], n[6]);
     }
 
+    /** The same latencies, for a load in which not all of them belong to successful operations. */
+    public Measurement withOperations(long successful) {
+        return new Measurement(successful, errors, nanos, p50, p99, p999, max);
+    }
+
     /** The numbers in one line. */
     public String toLine() {
         return LongStream.of(operations, errors, nanos, p50, p99, p999, max)

@@ -79,10 +79,11 @@ final class LoadLoop implements AutoCloseable {
             throw missing(MAX_OUTSTANDING - outstanding.availablePermits());
         }
         long last = System.nanoTime();
+        long answered = run.latencies.getTotalCount();
         for (; next < count; next++) { // never made, so its latency is at least the time until now
             run.record(last - (run.begin + next * TimeUnit.SECONDS.toNanos(1) / perSecond));
         }
-        return run.result();
+        return run.result().withOperations(answered);
     }
 
     @Override

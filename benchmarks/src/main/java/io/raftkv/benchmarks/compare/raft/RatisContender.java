@@ -14,6 +14,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -67,7 +68,8 @@ final class RatisContender implements Contender {
     }
 
     /**
-     * Settings for throughput: larger batches and more of them in flight than by default, without a pause between them.
+     * Settings for throughput: longer queues, and more entries for each fsync. The appenders keep their defaults. Without their
+     * pause, or with more messages in flight, their batches shrink and the throughput falls to a fraction.
      */
     private static RaftProperties tuned(Seat seat) {
         var properties = new RaftProperties();
@@ -82,8 +84,6 @@ final class RatisContender implements Contender {
         RaftServerConfigKeys.Log.setQueueElementLimit(properties, 16 << 10);
         RaftServerConfigKeys.Log.setForceSyncNum(properties, 1 << 10);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("64MB"));
-        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 128);
         return properties;
     }
 
@@ -126,7 +126,7 @@ final class RatisContender implements Contender {
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            var unused = server.submitClientRequestAsync(request).whenComplete((reply, failure) -> {
+            var unused = group().submitClientRequestAsync(request).whenComplete((reply, failure) -> {
                 answered.add(call);
                 if (failure != null) {
                     answer.failed(failure);
@@ -139,6 +139,14 @@ final class RatisContender implements Contender {
         } catch (IOException e) {
             answer.failed(e);
         }
+    }
+
+    /**
+     * The server's own method of the same name waits for another thread. Proposals are made on the thread that applies entries, so
+     * that would stall the group at each one.
+     */
+    private RaftClientAsynchronousProtocol group() throws IOException {
+        return (RaftClientAsynchronousProtocol) server.getDivision(GROUP);
     }
 
     private List<Long> takeAnswered() {

@@ -30,8 +30,19 @@ class LoadLoopTest {
             contender.blockFirst = Duration.ofMillis(80); // so the proposals due meanwhile are late
             var measurement = load.open(1000, 16, Duration.ofMillis(100));
 
-            assertThat(measurement.operations()).isEqualTo(100);
             assertThat(measurement.p50()).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+    }
+
+    @Test
+    void proposalThatWasNeverMadeHasALatencyButIsNoOperation() throws InterruptedException {
+        try (var contender = new Delayed(Duration.ZERO);
+                var load = new LoadLoop(contender)) {
+            contender.blockFirst = Duration.ofMillis(200); // beyond the end
+            var measurement = load.open(1000, 16, Duration.ofMillis(100));
+
+            assertThat(measurement.operations()).isEqualTo(1);
+            assertThat(measurement.p50()).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(100));
         }
     }
 
