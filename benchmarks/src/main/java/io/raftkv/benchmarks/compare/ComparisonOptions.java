@@ -16,6 +16,7 @@ public final class ComparisonOptions {
 
     @Option(
             names = "--out",
+            converter = WritableDirectory.class,
             paramLabel = "DIR",
             description = "directory for the results (default: benchmarks/target/compare)")
     private @Nullable Path out;

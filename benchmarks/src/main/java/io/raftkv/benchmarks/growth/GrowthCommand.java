@@ -1,6 +1,7 @@
 package io.raftkv.benchmarks.growth;
 
 import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.benchmarks.compare.WritableDirectory;
 import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
 import java.io.IOException;
@@ -33,6 +34,7 @@ public final class GrowthCommand implements Callable<Integer> {
 
     @Option(
             names = "--out",
+            converter = WritableDirectory.class,
             paramLabel = "DIR",
             description = "directory for the results (default: benchmarks/target/growth)")
     private @Nullable Path out;

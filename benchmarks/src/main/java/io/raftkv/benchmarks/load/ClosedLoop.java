@@ -13,6 +13,7 @@ import io.raftkv.client.proto.etcdserverpb.KVGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that each perform one operation after another, waiting for each response, on any servers with etcd's API.
@@ -51,6 +53,8 @@ public final class ClosedLoop implements AutoCloseable {
 
     /** The ways to the servers, which the clients take in turn. */
     private List<? extends Channel> routes = channels;
+
+    private volatile @Nullable Throwable lastFailure;
 
     /**
      * A keyspace at one server.
@@ -136,6 +140,11 @@ public final class ClosedLoop implements AutoCloseable {
         return run.result(System.nanoTime());
     }
 
+    /** Why the latest failed operation has failed, if there was one. */
+    Optional<Throwable> lastFailure() {
+        return Optional.ofNullable(lastFailure);
+    }
+
     @Override
     public void close() {
         afterError.shutdownNow(); // first, so that cancelled calls are not repeated
@@ -214,15 +223,18 @@ public final class ClosedLoop implements AutoCloseable {
         void awaitEnd() throws InterruptedException {
             while (!done.await(1, TimeUnit.SECONDS)) {
                 if (System.nanoTime() - sentAt > TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS)) {
-                    throw new IllegalStateException("a server has not answered for " + MAX_WAIT_SECONDS + " s");
+                    throw new IllegalStateException("the server "
+                            + stub.getChannel().authority() + " has not answered for " + MAX_WAIT_SECONDS + " s");
                 }
             }
         }
 
         @Override
         public void answered() {
-            if (sentAt >= run.begin) {
-                run.latencies.recordValue(Math.min(System.nanoTime() - sentAt, MAX_LATENCY_NANOS));
+            // A request from the warm-up counts, too, or a stall that began there would be hidden.
+            long now = System.nanoTime();
+            if (now >= run.begin) {
+                run.latencies.recordValue(Math.min(now - sentAt, MAX_LATENCY_NANOS));
             }
         }
 
@@ -232,7 +244,8 @@ public final class ClosedLoop implements AutoCloseable {
         }
 
         @Override
-        public void failed() {
+        public void failed(Throwable cause) {
+            lastFailure = cause;
             run.errors.incrementAndGet();
             if (!afterError.isShutdown()) {
                 var unused = afterError.schedule(this::next, RETRY_AFTER_MILLIS, TimeUnit.MILLISECONDS);

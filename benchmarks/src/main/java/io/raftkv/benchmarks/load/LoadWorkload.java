@@ -41,7 +41,7 @@ public enum LoadWorkload {
         void completed();
 
         /** The operation failed, or its outcome is unknown. */
-        void failed();
+        void failed(Throwable cause);
     }
 
     private final String title;
@@ -107,7 +107,7 @@ public enum LoadWorkload {
 
         @Override
         public void onError(Throwable failure) {
-            outcome.failed();
+            outcome.failed(failure);
         }
 
         @Override

@@ -1,18 +1,25 @@
 package io.raftkv.benchmarks.load;
 
+import io.raftkv.client.Endpoint;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** {@code benchmarks/bin/puts}: puts per second against a running cluster, for several numbers of clients. */
 @Command(
         name = "puts",
         mixinStandardHelpOptions = true,
-        description = "Measures puts to running servers with etcd's API, from clients that wait for each response.")
+        description =
+                "Measures puts to running servers with etcd's API, from clients that wait for each response. It overwrites the keys"
+                        + " key-00000000, key-00000001 and so on, and leaves them there. It has no TLS and no users.")
 public final class PutsCommand implements Callable<Integer> {
 
     @Option(
@@ -39,17 +46,27 @@ public final class PutsCommand implements Callable<Integer> {
     @Option(names = "--seconds", description = "seconds to measure (default: ${DEFAULT-VALUE})")
     private int seconds = 10;
 
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     /** Runs the command and ends the process: 0 if everything was measured, 1 if puts failed, 2 for invalid usage. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new PutsCommand()).execute(args));
+        System.exit(commandLine().execute(args));
+    }
+
+    static CommandLine commandLine() {
+        return new CommandLine(new PutsCommand()).setExecutionExceptionHandler((failure, command, parsed) -> {
+            command.getErr().println("puts: " + failure.getMessage());
+            return CommandLine.ExitCode.SOFTWARE;
+        });
     }
 
     @Override
     public Integer call() throws InterruptedException {
+        List<String> servers = checkedEndpoints();
         System.out.println("| clients | puts/s | p50 ms | p99 ms | max ms | errors |");
         System.out.println("|---|---|---|---|---|---|");
-        long errors = 0;
-        try (var loop = new ClosedLoop(endpoints, connections, keys, valueBytes)) {
+        try (var loop = new ClosedLoop(servers, connections, keys, valueBytes)) {
             for (int count : clients) {
                 var result = loop.run(
                         LoadWorkload.PUT, count, Duration.ofSeconds(warmupSeconds), Duration.ofSeconds(seconds));
@@ -62,9 +79,35 @@ public final class PutsCommand implements Callable<Integer> {
                         result.p99() / 1e6,
                         result.max() / 1e6,
                         result.errors()));
-                errors += result.errors();
             }
+            var failure = loop.lastFailure();
+            failure.ifPresent(cause -> spec.commandLine()
+                    .getErr()
+                    .println("puts: the last put that failed: " + cause.getMessage()
+                            + (cause.getCause() == null
+                                    ? ""
+                                    : ": " + cause.getCause().getMessage())));
+            return failure.isEmpty() ? 0 : 1;
         }
-        return errors == 0 ? 0 : 1;
+    }
+
+    /** Checks all options, and returns {@code host:port} of each server. */
+    private List<String> checkedEndpoints() {
+        if (Math.min(Math.min(connections, keys), Math.min(seconds, Collections.min(clients))) < 1
+                || Math.min(valueBytes, warmupSeconds) < 0) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--clients, --connections, --keys and --seconds must be at least 1, and --value-bytes and --warmup at least 0");
+        }
+        if (endpoints.stream().anyMatch(endpoint -> endpoint.startsWith("https:"))) {
+            throw new ParameterException(spec.commandLine(), "--endpoints: puts has no TLS; use a cluster without it");
+        }
+        try {
+            return endpoints.stream()
+                    .map(endpoint -> Endpoint.parse(endpoint).toString())
+                    .toList();
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(spec.commandLine(), "--endpoints: " + wrong.getMessage(), wrong);
+        }
     }
 }

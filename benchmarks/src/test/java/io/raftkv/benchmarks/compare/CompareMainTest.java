@@ -1,9 +1,13 @@
 package io.raftkv.benchmarks.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.benchmarks.compare.kv.ComparedServers;
+import io.raftkv.benchmarks.compare.kv.ServerKind;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +41,18 @@ class CompareMainTest {
     @ValueSource(strings = {"rift", "raft --fast", "kv --peers=jraft", "kv --rounds=0", "raft --out"})
     void impossibleArgumentIsRefused(String arguments) {
         assertThat(errorsOf(arguments.split(" ", -1))).isNotBlank();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "path", "kv"})
+    void directoryThatCannotBeWrittenIsRefusedBeforeAnythingIsMeasured(String what) {
+        assertThat(errorsOf(what, "--out=pom.xml/results")).contains("pom.xml is not a directory that can be written");
+    }
+
+    @Test
+    void programThatIsNotThisServerIsNotMeasuredUnderItsName() {
+        assertThatThrownBy(() -> ComparedServers.prepare(ServerKind.RAFTKV, Path.of("true")))
+                .hasMessage("true --version does not answer as raft-kv does");
     }
 
     /** The error message for invalid arguments. */

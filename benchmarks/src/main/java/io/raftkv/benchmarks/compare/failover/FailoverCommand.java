@@ -3,6 +3,7 @@ package io.raftkv.benchmarks.compare.failover;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.benchmarks.compare.WritableDirectory;
 import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
 import io.raftkv.client.KvClient;
@@ -68,6 +69,7 @@ public final class FailoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--out",
+            converter = WritableDirectory.class,
             paramLabel = "DIR",
             description = "directory for the results (default: benchmarks/target/failover)")
     private @Nullable Path out;

@@ -8,6 +8,7 @@ import io.raftkv.benchmarks.compare.Surroundings;
 import io.raftkv.benchmarks.load.ClosedLoop;
 import io.raftkv.benchmarks.load.LoadWorkload;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,21 +43,23 @@ public final class ComparedServers implements AutoCloseable {
         this.leftovers = Leftovers.below(Surroundings.target());
     }
 
-    /** Builds this project's server if necessary, so that building does not delay the start. */
+    /**
+     * Builds this project's server if necessary, so that building does not delay the start.
+     *
+     * @throws IOException if the program does not run, or is not of this kind
+     */
     public static void prepare(ServerKind kind) throws IOException, InterruptedException {
-        if (kind == ServerKind.RAFTKV) {
-            prepare(kind.program());
-        }
+        prepare(kind, kind.program());
     }
 
-    /** The same for the server of any checkout. */
-    public static void prepare(Path program) throws IOException, InterruptedException {
-        var help = new ProcessBuilder(program.toString(), "--help")
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+    /** The same for another program, such as the server of another checkout. */
+    public static void prepare(ServerKind kind, Path program) throws IOException, InterruptedException {
+        var process = new ProcessBuilder(program.toString(), "--version")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        if (help.waitFor() != 0) {
-            throw new IOException(program + " does not start, see above");
+        var version = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0 || version.lines().noneMatch(line -> line.startsWith(kind.title()))) {
+            throw new IOException(program + " --version does not answer as " + kind.title() + " does");
         }
     }
 

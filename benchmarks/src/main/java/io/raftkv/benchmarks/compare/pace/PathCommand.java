@@ -1,6 +1,7 @@
 package io.raftkv.benchmarks.compare.pace;
 
 import io.raftkv.benchmarks.compare.Surroundings;
+import io.raftkv.benchmarks.compare.WritableDirectory;
 import io.raftkv.benchmarks.compare.kv.ComparedServers;
 import io.raftkv.benchmarks.compare.kv.ServerKind;
 import io.raftkv.client.KvClient;
@@ -65,6 +66,7 @@ public final class PathCommand implements Callable<Integer> {
 
     @Option(
             names = "--out",
+            converter = WritableDirectory.class,
             paramLabel = "DIR",
             description = "directory for the lists of methods (default: benchmarks/target/path)")
     private Path out = Surroundings.target().resolve("path");
@@ -75,7 +77,10 @@ public final class PathCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path program = server == null ? ServerKind.RAFTKV.program() : server.toAbsolutePath();
-        ComparedServers.prepare(program);
+        ComparedServers.prepare(ServerKind.RAFTKV, program);
+        if (ServerKind.present().contains(ServerKind.ETCD)) {
+            ComparedServers.prepare(ServerKind.ETCD);
+        }
         Files.createDirectories(out);
         System.out.println(
                 Surroundings.describe() + "\n\n| start of three servers | CPU s | memory MiB |\n|---|---|---|");
