@@ -377,7 +377,21 @@ class MembershipTest {
     }
 
     @Test
-    void allMembersMayMoveAtOnce() throws IOException {
+    void firstStartBesideTheDataOfAnEtcdIsPointedOut() throws IOException {
+        var alone = founders.getFirst();
+        var ofEtcd = directory.resolve(alone.name() + ".etcd");
+        Files.createDirectories(ofEtcd.resolve("member"));
+
+        try (var log = new LoggedLines(Bootstrap.class, Level.WARN)) {
+            servers.form(List.of(alone));
+
+            assertThat(log.lines())
+                    .anyMatch(line -> line.contains("starts without data") && line.contains(ofEtcd.toString()));
+        }
+    }
+
+    @Test
+    void allMembersMayMoveAtOnceAndBackAgain() throws IOException {
         servers.form(founders);
         try (var client = TestServers.client(founders)) {
             client.put("a", "1");
@@ -391,6 +405,12 @@ class MembershipTest {
                     TestServers.place(founder.name()).peerUrl()));
         }
 
+        assertThatAllGoOnAt(moved);
+        moved.forEach(servers::stop);
+        assertThatAllGoOnAt(founders);
+    }
+
+    private void assertThatAllGoOnAt(List<Place> moved) {
         moved.forEach(place -> servers.start(place, ClusterStart.NEW, moved));
         try (var client = TestServers.client(moved)) {
             assertThat(client.get("a").count()).isEqualTo(1);

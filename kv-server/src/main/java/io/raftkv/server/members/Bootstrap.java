@@ -101,6 +101,7 @@ public final class Bootstrap {
 
     /** Returns null if the data directory has changed meanwhile. */
     private @Nullable ClusterIdentity firstIdentity() {
+        warnOfEtcdData();
         var start = config.cluster().start();
         // If there is data but no file, this is a founder whose first start was interrupted.
         boolean founds = config.cluster().startUnlessLost() instanceof ClusterStart.Founding || hasData();
@@ -108,6 +109,17 @@ public final class Bootstrap {
             return ClusterIdentity.founding(config);
         }
         return config.cluster().isAutomatic() ? new ClusterDiscovery(config, peers, null, waiting).find() : join();
+    }
+
+    /** etcd has another default for its data directory, so its command line starts this server beside its data. */
+    private void warnOfEtcdData() {
+        var ofEtcd = config.dataDir().resolveSibling(config.name() + ".etcd");
+        if (Files.isDirectory(ofEtcd.resolve("member"))) {
+            LOG.warn(
+                    "this server starts without data, beside that of an etcd of the same name. To take that data over, save a"
+                            + " snapshot of the etcd and restore it with kvutl directory={}",
+                    ofEtcd);
+        }
     }
 
     /** Whether another server knows that a member with this server's peer URL has been running. */

@@ -115,15 +115,14 @@ public record ClusterIdentity(
     }
 
     /**
-     * The addresses in this start's flags: of this member, and of the members whose entry in {@code --initial-cluster}
-     * has changed since the first start. Members that have moved find each other there.
+     * The addresses in this start's flags: of this member, and of the members in {@code --initial-cluster}. Members that
+     * have moved find each other there, also if they have moved back to the addresses of their first start.
      */
     public Map<Long, String> addresses(ServerConfig config) {
         var addresses = new TreeMap<Long, String>();
         for (var member : members) {
             config.cluster().members().stream()
-                    .filter(entry -> entry.name().equals(member.name())
-                            && !member.peerUrls().contains(entry.peerUrl().toString()))
+                    .filter(entry -> entry.name().equals(member.name()))
                     .forEach(entry -> addresses.put(member.id(), entry.peerUrl().toString()));
         }
         addresses.put(
