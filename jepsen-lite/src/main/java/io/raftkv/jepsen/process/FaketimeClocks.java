@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Scanner;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 
 /**
  * Sets the clocks of whole processes with libfaketime, which changes what the JVM takes for the monotonic clock, and
@@ -36,6 +34,7 @@ final class FaketimeClocks implements ClockControl {
     /** How each program that Go has built begins a section. Such a program reads the clock without the C library. */
     private static final String OF_GO = "\u00ff Go buildinf:";
 
+    private static final int BLOCK_BYTES = 256 << 10;
     private static final double MILLION = 1_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -183,9 +182,18 @@ final class FaketimeClocks implements ClockControl {
         }
     }
 
+    /** Reads in blocks that overlap, because a program can be larger than the heap. */
     private static boolean contains(Path file, String text) throws IOException {
-        try (var scanner = new Scanner(file, StandardCharsets.ISO_8859_1)) {
-            return scanner.findWithinHorizon(Pattern.compile(text, Pattern.LITERAL), 0) != null;
+        try (var in = Files.newInputStream(file)) {
+            String seen = "";
+            for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
+                seen = seen.substring(Math.max(0, seen.length() - text.length()))
+                        + new String(block, StandardCharsets.ISO_8859_1);
+                if (seen.contains(text)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftkv.raft.sim.Cluster;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,12 +131,14 @@ final class ProcessNemesis {
         String reading = clocks.reading(servers.place(id));
         return reading.isEmpty() || clocks.isObeyedBy(servers.processesOf(id))
                 ? reading
-                : "S" + id
-                        + " is unchanged: the server does not run, or ignores libfaketime, as static programs and those of Go do";
+                : "S" + id + " does not count: the server does not run, or one of its processes ignores libfaketime";
     }
 
     private boolean setClocks(Target target, LongPredicate set) {
-        return each(target, id -> set.test(id) && clocks.isObeyedBy(servers.processesOf(id)));
+        // The check can be slow, so it must not come between two servers.
+        var changed = new ArrayList<Long>();
+        each(target, id -> set.test(id) && changed.add(id));
+        return changed.stream().anyMatch(id -> clocks.isObeyedBy(servers.processesOf(id)));
     }
 
     /** Heals everything: links, clocks and disks work, and every server runs. */

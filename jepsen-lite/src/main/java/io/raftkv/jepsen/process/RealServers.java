@@ -46,7 +46,7 @@ final class RealServers implements ServerProcesses, AutoCloseable {
     private final Map<Long, Integer> incarnations = new ConcurrentHashMap<>();
     private final TreeSet<Long> paused = new TreeSet<>();
 
-    /** For each process that was paused and still runs, what {@link TestedProcess#resumeIfTesterDies} has started. */
+    /** For each process that was paused and not killed since, what {@link TestedProcess#resumeIfTesterDies} has started. */
     private final Map<TestedProcess, TestedProcess> resumers = new HashMap<>();
 
     /** Members and future members, which are restarted when everything is healed. */

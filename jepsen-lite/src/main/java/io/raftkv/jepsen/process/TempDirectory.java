@@ -94,7 +94,7 @@ public final class TempDirectory implements AutoCloseable {
             }
             try (var logs = Files.newDirectoryStream(
                     directory, file -> file.toString().endsWith(".log") || ServerTraces.isPart(file))) {
-                Files.createDirectories(target);
+                deleteEarlierLogs(Files.createDirectories(target));
                 for (Path log : logs) {
                     Files.copy(log, target.resolve(log.getFileName()), StandardCopyOption.REPLACE_EXISTING);
                 }
@@ -102,6 +102,16 @@ public final class TempDirectory implements AutoCloseable {
                 throw new UncheckedIOException("cannot keep the logs in " + target, e);
             }
         });
+    }
+
+    /** An earlier run may have had more servers, whose output would seem to belong to this one. */
+    private static void deleteEarlierLogs(Path target) throws IOException {
+        try (var earlier = Files.newDirectoryStream(
+                target, file -> file.getFileName().toString().matches("n\\d+\\.log") || ServerTraces.isPart(file))) {
+            for (Path file : earlier) {
+                Files.delete(file);
+            }
+        }
     }
 
     /** Deletes a directory with its contents. */

@@ -122,8 +122,7 @@ class ReplayAndShrinkTest {
         Files.writeString(file, Files.readString(file).replace("\"world\": \"sim\"", "\"world\": \"process\""));
 
         assertThat(run("replay", file.toString())).isEqualTo(JepsenLite.UNKNOWN);
-        assertThat(errors())
-                .contains(file + ": it ran in the world process", "the index.html of its report");
+        assertThat(errors()).contains(file + ": it ran in the world process", "the index.html of its report");
     }
 
     private int run(String... arguments) {

@@ -7,13 +7,18 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SearchRunTest {
 
@@ -47,5 +52,18 @@ class SearchRunTest {
             assertThat(exitCode).isEqualTo(hasRun.get() ? expectedExitCode : JepsenLite.UNKNOWN);
         }
         return text.toString();
+    }
+
+    @Test
+    void outputOfServersBecomesPartOfTheReportOnceItIsConfirmed(@TempDir Path directory) throws IOException {
+        var nowhere = new PrintWriter(Writer.nullWriter());
+        var report = new RunReport(nowhere, nowhere, null, "", directory, false);
+        Files.writeString(Files.createDirectory(report.logsOfSearch()).resolve("n1.log"), "new");
+        Files.writeString(Files.createDirectory(report.logs()).resolve("n1.log"), "old");
+
+        report.confirmLogsOfSearch();
+
+        assertThat(report.logs().resolve("n1.log")).hasContent("new");
+        assertThat(report.logsOfSearch()).doesNotExist();
     }
 }

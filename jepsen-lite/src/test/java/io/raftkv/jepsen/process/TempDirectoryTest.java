@@ -2,9 +2,12 @@ package io.raftkv.jepsen.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TempDirectoryTest {
 
@@ -27,5 +30,18 @@ class TempDirectoryTest {
 
         assertThat(wasOvertaken).isFalse();
         assertThat(temp.path()).doesNotExist();
+    }
+
+    @Test
+    void keptLogsReplaceThoseOfAnEarlierRunWithMoreServers(@TempDir Path kept) throws IOException {
+        Files.createFile(kept.resolve("n5.log"));
+        Files.createFile(kept.resolve("mine.log"));
+
+        try (var temp = TempDirectory.open()) {
+            temp.keepLogs(kept, () -> true);
+            Files.createFile(temp.path().resolve("n1.log"));
+        }
+
+        assertThat(kept.toFile().list()).containsExactlyInAnyOrder("n1.log", "mine.log");
     }
 }

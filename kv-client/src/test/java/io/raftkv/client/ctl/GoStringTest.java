@@ -17,6 +17,12 @@ class GoStringTest {
     }
 
     @Test
+    void invisibleCharactersAreEscaped() {
+        assertThat(GoString.of(ByteString.fromHex("20c2a0efbbbfe280a8f3a08081")))
+                .isEqualTo("\" \\u00a0\\ufeff\\u2028\\U000e0001\"");
+    }
+
+    @Test
     void anyBytesCanBeReadBack() throws Exception {
         var random = new Random(1);
         for (int i = 0; i < 2_000; i++) {

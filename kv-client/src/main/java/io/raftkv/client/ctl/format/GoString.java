@@ -11,7 +11,7 @@ public final class GoString {
 
     private GoString() {}
 
-    /** In quotation marks, on one line, and without loss: control characters and bytes that are not UTF-8 are escaped. */
+    /** In quotation marks, on one line, and without loss: invisible characters and bytes that are not UTF-8 are escaped. */
     public static String of(ByteString bytes) {
         var quoted = new StringBuilder("\"");
         var decoder = StandardCharsets.UTF_8.newDecoder();
@@ -19,7 +19,7 @@ public final class GoString {
         var text = CharBuffer.allocate(bytes.size());
         while (rest.hasRemaining()) {
             boolean isMalformed = decoder.decode(rest, text.clear(), true).isError();
-            text.flip().chars().forEach(each -> append(quoted, (char) each));
+            text.flip().codePoints().forEach(each -> append(quoted, each));
             if (isMalformed) {
                 quoted.append(String.format("\\x%02x", rest.get()));
             }
@@ -27,14 +27,21 @@ public final class GoString {
         return quoted.append('"').toString();
     }
 
-    private static void append(StringBuilder quoted, char each) {
+    private static void append(StringBuilder quoted, int each) {
         int escape = ESCAPED.indexOf(each);
         if (escape >= 0) {
             quoted.append('\\').append(LETTERS.charAt(escape));
-        } else if (Character.isISOControl(each)) {
-            quoted.append(String.format(each < 0x80 ? "\\x%02x" : "\\u%04x", (int) each));
+        } else if (isPrintable(each)) {
+            quoted.appendCodePoint(each);
         } else {
-            quoted.append(each);
+            quoted.append(String.format(each < 0x80 ? "\\x%02x" : each < 0x10000 ? "\\u%04x" : "\\U%08x", each));
         }
+    }
+
+    private static boolean isPrintable(int each) {
+        return switch (Character.getType(each)) {
+            case Character.CONTROL, Character.FORMAT, Character.PRIVATE_USE, Character.UNASSIGNED -> false;
+            default -> each == ' ' || !Character.isSpaceChar(each);
+        };
     }
 }
