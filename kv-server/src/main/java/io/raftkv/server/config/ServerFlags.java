@@ -41,7 +41,7 @@ final class ServerFlags {
             "--initial-cluster",
             "NAME=URL,...",
             "All members of a new cluster, the same on each of them; or this member and some members of an existing"
-                    + " cluster. Ignored if the data directory has data. Default: this member alone");
+                    + " cluster. If the data directory has data, only further addresses to try. Default: this member alone");
     private static final Flag INITIAL_CLUSTER_STATE = FLAGS.text(
             "--initial-cluster-state",
             "STATE",

@@ -84,8 +84,8 @@ final class AnnouncedMembers {
         if (!moved.isEmpty()) {
             LOG.warn(
                     "the cluster's configuration takes precedence over the addresses that this server was started with,"
-                            + " but it tries both. To change an address permanently, move the member (kvctl member"
-                            + " update, or MembershipChange.Step.Move) addresses={} server={}",
+                            + " but it tries both. If the configuration is right, correct these addresses (--initial-cluster). Otherwise"
+                            + " move the member (kvctl member update, or MembershipChange.Step.Move) addresses={} server={}",
                     moved,
                     Long.toHexString(self));
         }

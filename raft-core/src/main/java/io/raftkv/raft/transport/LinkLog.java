@@ -3,6 +3,8 @@ package io.raftkv.raft.transport;
 import static io.raftkv.raft.transport.GrpcTransportConfig.hex;
 
 import io.grpc.Status;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -21,7 +23,9 @@ final class LinkLog {
     private final long peer;
     private final Lane lane;
     private final BooleanSupplier failureIsNews;
-    private String knownTrouble = "";
+
+    /** For each address, the kind of trouble that was logged last. Attempts alternate between the addresses. */
+    private final Map<String, String> knownTrouble = new HashMap<>();
 
     LinkLog(long peer, Lane lane, BooleanSupplier failureIsNews) {
         this.peer = peer;
@@ -32,7 +36,7 @@ final class LinkLog {
     /** The peer accepts messages. */
     void reached(String address) {
         boolean isNews = lane == Lane.CONSENSUS || !knownTrouble.isEmpty();
-        knownTrouble = "";
+        knownTrouble.clear();
         log.atLevel(isNews ? Level.INFO : Level.DEBUG)
                 .log("connected to peer peer={} lane={} address={}", hex(peer), lane, address);
     }
@@ -40,7 +44,7 @@ final class LinkLog {
     /** The connection to the peer was lost. */
     void lost(String address, Status reason) {
         if (lane == Lane.CONSENSUS) {
-            knownTrouble = trouble(reason);
+            knownTrouble.put(address, trouble(reason));
         }
         boolean isExpected = String.valueOf(reason.getDescription()).endsWith(IncomingStreams.SHUTTING_DOWN);
         log.atLevel(lane != Lane.CONSENSUS ? Level.DEBUG : isExpected ? Level.INFO : Level.WARN)
@@ -54,10 +58,10 @@ final class LinkLog {
 
     /** An attempt to connect has failed. */
     void failed(String address, Status reason) {
-        if (trouble(reason).equals(knownTrouble) || !failureIsNews.getAsBoolean()) {
+        if (trouble(reason).equals(knownTrouble.get(address)) || !failureIsNews.getAsBoolean()) {
             return;
         }
-        knownTrouble = trouble(reason);
+        knownTrouble.put(address, trouble(reason));
         log.warn(
                 "{} peer={} lane={} address={} reason=\"{}\"",
                 isRefusal(reason)

@@ -297,6 +297,7 @@ final class PeerLink {
             backoff.reset();
         }
         if (state instanceof Idle && !addresses.isEmpty()) {
+            attempts--; // the address that has worked comes first; another may be a former one, which never answers
             connectLater();
         }
     }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.raftkv.raft.transport.proto.RaftProto;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class RefusedPeersTest {
 
-    private final TestServers servers = new TestServers(2);
+    private final TestServers servers = new TestServers(3);
     private final LogRecorder log = new LogRecorder();
 
     @AfterEach
@@ -46,6 +47,22 @@ class RefusedPeersTest {
                 .endsWith(":" + servers.address(2).getPort() + " belongs to cluster 7c1f, not 88ab" + hint + "\"");
         assertThat(one.isConnectedTo(2)).isFalse();
         assertThat(one.received()).isEmpty();
+    }
+
+    /** The former address of a peer that is down may belong to somebody else by now. */
+    @Test
+    void troubleAtEachOfTwoAddressesIsSaidOnce() {
+        var one = servers.start(1);
+        var stranger = servers.start(3, config -> withCluster(config, 0x7c1f));
+        var both = Addresses.print(servers.address(2)) + "," + Addresses.print(servers.address(3));
+
+        one.transport().setPeers(Map.of(2L, both));
+        await().until(() -> !log.lines("peer removed peer=3").isEmpty());
+        double before = stranger.refusedStreams("other_cluster");
+        await().until(() -> stranger.refusedStreams("other_cluster") > before + 6);
+
+        assertThat(log.lines("peer refused the connection, will keep trying peer=2"))
+                .hasSize(1);
     }
 
     @Test
