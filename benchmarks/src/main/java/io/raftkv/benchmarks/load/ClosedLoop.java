@@ -158,6 +158,9 @@ public final class ClosedLoop implements AutoCloseable {
         private final ConcurrentHistogram latencies = new ConcurrentHistogram(MAX_LATENCY_NANOS, 3);
         private final AtomicLong errors = new AtomicLong();
 
+        /** Requests from the warm-up that were answered after it. They have a latency, but do not add to the throughput. */
+        private final AtomicLong carriedOver = new AtomicLong();
+
         Run(LoadWorkload workload, long begin) {
             this.workload = workload;
             this.begin = begin;
@@ -171,7 +174,8 @@ public final class ClosedLoop implements AutoCloseable {
         }
 
         Measurement result(long end) {
-            return Measurement.of(latencies, errors.get(), end - begin);
+            return Measurement.of(latencies, errors.get(), end - begin)
+                    .withOperations(latencies.getTotalCount() - carriedOver.get());
         }
     }
 
@@ -231,10 +235,13 @@ public final class ClosedLoop implements AutoCloseable {
 
         @Override
         public void answered() {
-            // A request from the warm-up counts, too, or a stall that began there would be hidden.
+            // Without the latencies of requests from the warm-up, a stall that began there would be hidden.
             long now = System.nanoTime();
             if (now >= run.begin) {
                 run.latencies.recordValue(Math.min(now - sentAt, MAX_LATENCY_NANOS));
+                if (sentAt < run.begin) {
+                    run.carriedOver.incrementAndGet();
+                }
             }
         }
 

@@ -79,6 +79,10 @@ public final class PutsCommand implements Callable<Integer> {
                         result.p99() / 1e6,
                         result.max() / 1e6,
                         result.errors()));
+                if (result.operations() == 0 && result.errors() == 0) {
+                    throw new IllegalStateException(
+                            "no put began and succeeded in the measured time; check that all servers answer");
+                }
             }
             var failure = loop.lastFailure();
             failure.ifPresent(cause -> spec.commandLine()

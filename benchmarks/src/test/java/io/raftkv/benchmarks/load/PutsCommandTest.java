@@ -61,9 +61,10 @@ class PutsCommandTest {
                     answer.onCompleted();
                 }));
         try (var loop = new ClosedLoop(List.of(endpoint), 1, 1, 1)) {
-            var measured = loop.run(LoadWorkload.PUT, 1, Duration.ofSeconds(1), Duration.ofMillis(400));
+            var measured = loop.run(LoadWorkload.PUT, 1, Duration.ofSeconds(1), Duration.ZERO);
 
             assertThat(measured.max()).isGreaterThan(TimeUnit.SECONDS.toNanos(1));
+            assertThat(measured.operations()).isZero();
         }
     }
 

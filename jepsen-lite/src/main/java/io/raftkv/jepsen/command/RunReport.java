@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.command;
 
 import io.raftkv.jepsen.process.ServerTraces;
+import io.raftkv.jepsen.process.TempDirectory;
 import io.raftkv.jepsen.report.ReplayableWorld;
 import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.report.RunDirectory;
@@ -51,7 +52,7 @@ record RunReport(
         Path from = logsOfSearch();
         Path to = logs();
         if (from != null && to != null && Files.isDirectory(from)) {
-            Files.createDirectories(to);
+            TempDirectory.deleteEarlierLogs(Files.createDirectories(to));
             try (var files = Files.list(from)) {
                 for (Path file : files.toList()) {
                     Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);

@@ -104,8 +104,8 @@ public final class TempDirectory implements AutoCloseable {
         });
     }
 
-    /** An earlier run may have had more servers, whose output would seem to belong to this one. */
-    private static void deleteEarlierLogs(Path target) throws IOException {
+    /** Deletes the output of servers. An earlier run may have had more of them, which would seem to belong to this one. */
+    public static void deleteEarlierLogs(Path target) throws IOException {
         try (var earlier = Files.newDirectoryStream(
                 target, file -> file.getFileName().toString().matches("n\\d+\\.log") || ServerTraces.isPart(file))) {
             for (Path file : earlier) {

@@ -59,11 +59,12 @@ class SearchRunTest {
         var nowhere = new PrintWriter(Writer.nullWriter());
         var report = new RunReport(nowhere, nowhere, null, "", directory, false);
         Files.writeString(Files.createDirectory(report.logsOfSearch()).resolve("n1.log"), "new");
-        Files.writeString(Files.createDirectory(report.logs()).resolve("n1.log"), "old");
+        Files.writeString(Files.createDirectory(report.logs()).resolve("n5.log"), "old");
 
         report.confirmLogsOfSearch();
 
         assertThat(report.logs().resolve("n1.log")).hasContent("new");
+        assertThat(report.logs().resolve("n5.log")).doesNotExist();
         assertThat(report.logsOfSearch()).doesNotExist();
     }
 }
