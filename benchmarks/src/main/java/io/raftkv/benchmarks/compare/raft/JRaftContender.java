@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class JRaftContender implements Contender {
 
     private static final String GROUP = "compare";
+    private static final int APPLY_BATCH = 256;
     private static final int MIB = 1 << 20;
 
     private final Seat seat;
@@ -54,7 +55,7 @@ final class JRaftContender implements Contender {
         options.setSync(true);
         options.setSyncMeta(true);
         options.setReplicatorPipeline(true);
-        options.setMaxByteCountPerRpc(MIB);
+        options.setApplyBatch(APPLY_BATCH);
         options.setMaxBodySize(MIB);
         options.setMaxAppendBufferSize(MIB);
         options.setOpenStatistics(false);
