@@ -58,7 +58,7 @@ final class LinkLog {
 
     /** An attempt to connect has failed. */
     void failed(String address, Status reason) {
-        if (trouble(reason).equals(knownTrouble.get(address)) || !failureIsNews.getAsBoolean()) {
+        if (knownTrouble.containsValue(trouble(reason)) || !failureIsNews.getAsBoolean()) {
             return;
         }
         knownTrouble.put(address, trouble(reason));
