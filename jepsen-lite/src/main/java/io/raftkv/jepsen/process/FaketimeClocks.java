@@ -166,7 +166,8 @@ final class FaketimeClocks implements ClockControl {
     @Override
     public boolean isObeyedBy(List<TestedProcess> processes) {
         var all = processes.stream().flatMap(process -> process.own().stream()).toList();
-        return !all.isEmpty() && all.stream().allMatch(process -> isObeyedBy(process) || !process.isAlive());
+        var obeying = all.stream().filter(process -> isObeyedBy(process)).toList();
+        return !obeying.isEmpty() && all.stream().allMatch(process -> obeying.contains(process) || !process.isAlive());
     }
 
     private boolean isObeyedBy(ProcessHandle process) {
