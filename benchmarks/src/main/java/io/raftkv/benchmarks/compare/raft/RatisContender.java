@@ -67,10 +67,7 @@ final class RatisContender implements Contender {
         return new RatisContender(server, id(seat.member()));
     }
 
-    /**
-     * Settings for throughput: longer queues, and more entries for each fsync. The appenders keep their defaults. Without their
-     * pause, or with more messages in flight, their batches shrink and the throughput falls to a fraction.
-     */
+    /** Settings for throughput: longer queues, and more entries for each fsync. The appenders keep their defaults. */
     private static RaftProperties tuned(Seat seat) {
         var properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(seat.directory().toFile()));
