@@ -1,6 +1,5 @@
 package io.raftkv.jepsen.command;
 
-import io.raftkv.common.LockFile;
 import io.raftkv.jepsen.node.NodeDraw;
 import io.raftkv.jepsen.node.NodeResult;
 import io.raftkv.jepsen.node.NodeWorkloads;
@@ -150,6 +149,9 @@ final class RunCommand extends Subcommand {
             throw badUsage(processFlags.text().strip() + ": only for --world process");
         }
         try (var unused = report == null ? null : reserve(report)) {
+            if (report != null && Files.exists(report.resolve("shrunk"))) {
+                err().println(report.resolve("shrunk") + " is from an earlier run, until a shrink replaces it");
+            }
             return runTests();
         }
     }
@@ -311,26 +313,6 @@ final class RunCommand extends Subcommand {
 
     private RunReport reportOfRun() {
         return new RunReport(out(), err(), flags.schedule(), processFlags.text(), report, nodeFlags.printsLogs());
-    }
-
-    /** Checks that the report can be written, before a run that may take long, and keeps other runs out of it. */
-    private LockFile reserve(Path directory) {
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw badUsage("--report " + directory + ": cannot create this directory: " + e.getMessage());
-        }
-        if (!Files.isWritable(directory)) {
-            throw badUsage("--report " + directory + ": this directory is not writable");
-        }
-        if (Files.exists(directory.resolve("shrunk"))) {
-            err().println(directory.resolve("shrunk") + " is from an earlier run, until a shrink replaces it");
-        }
-        try {
-            return LockFile.of(directory.resolve(".jepsen-lite.lock"));
-        } catch (IOException e) {
-            throw badUsage("--report " + directory + ": " + e.getMessage());
-        }
     }
 
     private World worldOf(Plan plan) {

@@ -56,6 +56,7 @@ final class ShrinkCommand extends Subcommand {
     private @Nullable NodeResult ofSmallest;
 
     @Override
+    @SuppressWarnings("try") // the lock is only held
     public Integer call() throws IOException {
         SavedRun saved = SavedRuns.read(file, command());
         TestResult failed = run(saved.plan());
@@ -65,6 +66,14 @@ final class ShrinkCommand extends Subcommand {
                     + outcome.word());
             return outcome.exitCode();
         }
+        Path directory = report == null ? file.resolveSibling("shrunk") : report;
+        try (var unused = reserve(directory)) {
+            write(saved.world(), shrink(saved, failed), directory);
+        }
+        return JepsenLite.VIOLATION;
+    }
+
+    private Shrunk shrink(SavedRun saved, TestResult failed) {
         var shrinker = new Shrinker(saved.plan(), failed, this::run, within, System::nanoTime, this::progress);
         out().println("before: " + Shrunk.sizeOf(saved.plan(), failed));
         out().println("fails: " + shrinker.failure());
@@ -77,8 +86,7 @@ final class ShrinkCommand extends Subcommand {
                                     + " and the faults below are enough");
         }
         new Outcome(shrunk.result()).explain(out());
-        write(saved.world(), shrunk, report == null ? file.resolveSibling("shrunk") : report);
-        return JepsenLite.VIOLATION;
+        return shrunk;
     }
 
     private TestResult run(Plan plan) {

@@ -1,6 +1,10 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.common.LockFile;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -36,6 +40,23 @@ abstract class Subcommand implements Callable<Integer> {
             return value.get();
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(command(), String.valueOf(wrong.getMessage()), wrong);
+        }
+    }
+
+    /** Checks that a report can be written, before work that may take long, and keeps other commands out of it. */
+    final LockFile reserve(Path directory) {
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw badUsage("--report " + directory + ": cannot create this directory: " + e.getMessage());
+        }
+        if (!Files.isWritable(directory)) {
+            throw badUsage("--report " + directory + ": this directory is not writable");
+        }
+        try {
+            return LockFile.of(directory.resolve(".jepsen-lite.lock"));
+        } catch (IOException e) {
+            throw badUsage("--report " + directory + ": " + e.getMessage());
         }
     }
 }

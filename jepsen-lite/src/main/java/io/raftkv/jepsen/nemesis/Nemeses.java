@@ -250,11 +250,16 @@ public final class Nemeses {
             String name, String description, BiFunction<RandomGenerator, LinkConditions, LinkConditions> conditions) {
         return new Strikes(name, description, (random, victims) -> {
             var bad = conditions.apply(random, LinkConditions.GOOD);
-            Fault fault = random.nextInt(3) == 0
-                    ? new Fault.OneLink(new Link(victims.id(), victims.id()), bad)
-                    : new Fault.Links(bad);
+            Fault fault = random.nextInt(3) == 0 ? new Fault.OneLink(anyLink(victims), bad) : new Fault.Links(bad);
             return Episode.of(fault, HEAL_NETWORK);
         });
+    }
+
+    /** A server sends nothing to itself. */
+    private static Link anyLink(Victims victims) {
+        long from = victims.id();
+        long to = victims.id();
+        return new Link(from, to == from ? from % victims.nodes() + 1 : to);
     }
 
     private static Nemesis servers(

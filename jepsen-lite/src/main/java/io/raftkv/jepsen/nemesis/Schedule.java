@@ -134,6 +134,13 @@ public record Schedule(List<Step> steps) {
                         later.nemesis().equals(step.nemesis()) && later.at().compareTo(time) <= 0);
     }
 
+    /** Whether a nemesis starts any fault that can change something. A jump of a clock by 0 ms, for example, cannot. */
+    public boolean canHaveEffect(String nemesis) {
+        return steps.stream()
+                .anyMatch(step ->
+                        step.nemesis().equals(nemesis) && step.phase() == Step.Phase.START && !step.changesNothing());
+    }
+
     /** The nemeses all of whose faults need time to have an effect, but get none in a run of this length. */
     public List<String> nemesesWithoutTime(Duration length) {
         var starts =

@@ -3,6 +3,7 @@ package io.raftkv.jepsen.nemesis;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.FaultSchedule;
+import io.raftkv.raft.sim.LinkConditions;
 import io.raftkv.raft.sim.Target;
 import java.time.Duration;
 import java.util.Arrays;
@@ -99,6 +100,25 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
                 || fault instanceof Fault.ClockDrift
                 || fault instanceof Fault.ClockFreeze
                 || fault instanceof Fault.DiskSlow;
+    }
+
+    /** Whether the fault has the size 0, so that it changes nothing even if it hits a server. */
+    boolean changesNothing() {
+        return switch (fault) {
+            case Fault.ClockJump jump -> jump.by().isZero();
+            case Fault.ClockStrobe strobe -> strobe.by().isZero();
+            case Fault.ClockDrift drift -> drift.partsPerMillion() == 0;
+            case Fault.DiskSlow slow -> slow.perForce().isZero();
+            case Fault.Links(var conditions) -> areGood(conditions);
+            case Fault.OneLink(var link, var conditions) -> link.from() == link.to() || areGood(conditions);
+            case Fault.ClientLinks links -> links.delay().isZero() && links.lossPercent() == 0;
+            default -> false;
+        };
+    }
+
+    private static boolean areGood(LinkConditions conditions) {
+        return conditions.maxDelay().compareTo(LinkConditions.GOOD.maxDelay()) <= 0
+                && conditions.equals(LinkConditions.GOOD.withDelays(conditions.minDelay(), conditions.maxDelay()));
     }
 
     /** The same step; a partition keeps only these servers. */

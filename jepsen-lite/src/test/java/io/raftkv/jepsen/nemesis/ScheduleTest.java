@@ -2,7 +2,10 @@ package io.raftkv.jepsen.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.jepsen.run.TestSpec;
+import io.raftkv.raft.sim.Fault;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
@@ -13,5 +16,13 @@ class ScheduleTest {
 
         assertThat(schedule.laterBy(Duration.ofSeconds(1))).hasToString("3000ms@election kill start kill leaders");
         assertThat(schedule.fasterBy(2)).hasToString("1000ms@election kill start kill leaders");
+    }
+
+    @Test
+    void aBadLinkJoinsTwoServers() {
+        var links = TestSpec.of("register", "lossy-link", 1).time(Duration.ofMinutes(30)).schedule().steps().stream()
+                .flatMap(step -> step.fault() instanceof Fault.OneLink one ? Stream.of(one.link()) : Stream.empty());
+
+        assertThat(links).isNotEmpty().noneMatch(link -> link.from() == link.to());
     }
 }
