@@ -6,10 +6,12 @@ import io.raftkv.jepsen.nemesis.Nemeses;
 import io.raftkv.jepsen.nemesis.Nemesis;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.workload.Workloads;
+import io.raftkv.raft.sim.Fault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -56,5 +58,23 @@ class FaultsPageTest {
     private static void assertRows(String page, Stream<String> names) throws IOException {
         assertThat(Files.readString(Path.of("docs", page + ".md")))
                 .contains(names.map(name -> "\n| `" + name + "` |").toList());
+    }
+
+    @Test
+    void pageOfSchedulesHasAWorkingExampleOfEveryFault() throws IOException {
+        var shown = Files.readAllLines(Path.of("docs/schedules.md")).stream()
+                .filter(line -> line.startsWith("| `"))
+                .flatMap(row -> Pattern.compile("`(.*?)`")
+                        .matcher(row.split("\\|", 3)[1])
+                        .results())
+                .<Class<?>>map(example -> Fault.parse(example.group(1)).getClass());
+
+        assertThat(shown).containsAll(kindsOf(Fault.class).toList());
+    }
+
+    private static Stream<Class<?>> kindsOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(FaultsPageTest::kindsOf)
+                : Stream.of(type);
     }
 }
