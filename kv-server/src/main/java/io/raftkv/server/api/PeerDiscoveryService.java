@@ -56,7 +56,11 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     private static final int CONFIRMATION_MILLIS = 500;
 
     /** The parts that are needed to answer requests. */
-    private record Parts(Supplier<RaftStatus> status, MemberDirectory directory, MemberIdAllocator enlistment) {}
+    private record Parts(
+            Supplier<RaftStatus> status,
+            Supplier<Map<Long, Long>> nonces,
+            MemberDirectory directory,
+            MemberIdAllocator enlistment) {}
 
     /** A replica whose keys can be compared with those of others. */
     private record Hashed(long memberId, LongFunction<CompletableFuture<KvHash>> hash) {}
@@ -97,15 +101,17 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
      * From now on, answers all requests.
      *
      * @param status the current state of the node
+     * @param nonces those of the cluster's bootstrap
      * @param hash computes the hash of this member's keys at a revision
      */
     public void open(
             Supplier<RaftStatus> status,
+            Supplier<Map<Long, Long>> nonces,
             MemberDirectory directory,
             MemberIdAllocator enlistment,
             LongFunction<CompletableFuture<KvHash>> hash) {
         hashes.put(identity.clusterId(), new Hashed(identity.memberId(), hash));
-        parts = new Parts(status, directory, enlistment);
+        parts = new Parts(status, nonces, directory, enlistment);
     }
 
     /** Also computes hashes for a replica of a keyspace besides the first, until the result is closed. */
@@ -190,6 +196,7 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                         .addAllMembers(print(known.roster()))
                         .addAllRemoved(known.roster().removed())
                         .addAllFounders(founders())
+                        .putAllNonces(open.nonces().get())
                         .setFounding(founding)
                         .setConfirmed(known.isConfirmed())
                         .build(),

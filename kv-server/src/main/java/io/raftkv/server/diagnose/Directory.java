@@ -5,6 +5,7 @@ import io.raftkv.raft.core.LogPosition;
 import io.raftkv.server.members.ClusterIdentity;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The facts about a data directory. */
@@ -41,15 +42,16 @@ sealed interface Directory {
     /**
      * A server can start with it.
      *
+     * @param nonces those of its cluster's bootstrap
      * @param lastEntry the end of the log
      * @param members the latest configuration in the log
      * @param appliedIndex the last entry that the store contains
      * @param revision that of the store
-     *
      */
     record Intact(
             Path path,
             ClusterIdentity owner,
+            Map<Long, Long> nonces,
             LogPosition lastEntry,
             Configuration members,
             long appliedIndex,

@@ -2,6 +2,7 @@ package io.raftkv.server.diagnose;
 
 import io.raftkv.client.ctl.diagnose.Finding;
 import io.raftkv.client.ctl.diagnose.Problem;
+import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.diagnose.Directory.Intact;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -107,7 +108,8 @@ final class DirectoryFindings {
                         other.path() + " belongs to another cluster than " + paths(cluster) + ": "
                                 + other.owner().hexClusterId() + ", not "
                                 + cluster.getFirst().owner().hexClusterId(),
-                        "do not start servers with both; a cluster that was restored from a backup has a new id");
+                        "a cluster that was recovered or restored has a new id, and the directories of the former one must not be"
+                                + " started again. Repeat this command with only those of the cluster that clients used last");
             }
         }
         for (var namesakes : group(cluster, directory -> directory.owner().name())) {
@@ -121,7 +123,27 @@ final class DirectoryFindings {
                                 + ": an older one has forgotten votes and writes");
             }
         }
-        advise(cluster);
+        // The larger group may be the one that was given up.
+        if (comeFromOneBootstrap(cluster) && clusters.size() == 1) {
+            advise(cluster);
+        }
+    }
+
+    private boolean comeFromOneBootstrap(List<Intact> cluster) {
+        for (var one : cluster) {
+            var others = cluster.stream()
+                    .filter(other -> Introductions.conflict(one.nonces(), other.nonces()))
+                    .toList();
+            if (!others.isEmpty()) {
+                report(
+                        Problem.OTHER_CLUSTER,
+                        one.path() + " comes from another bootstrap of the cluster than " + paths(others)
+                                + ": servers that had lost their data have formed it a second time",
+                        "keep those servers stopped, and repeat this command without their directories");
+                return false;
+            }
+        }
+        return true;
     }
 
     private void advise(List<Intact> cluster) {

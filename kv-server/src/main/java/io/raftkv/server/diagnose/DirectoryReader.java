@@ -74,6 +74,7 @@ final class DirectoryReader {
             return new Directory.Intact(
                     path,
                     member.owner(),
+                    member.nonces(),
                     log.lastEntry(),
                     members,
                     state.appliedIndex(),

@@ -91,6 +91,11 @@ final class ServerLog {
                     "met a server of another cluster",
                     "check --data-dir, --initial-cluster and --initial-cluster-token of both servers"),
             new Rule(
+                    Problem.OTHER_CLUSTER,
+                    "comes from another bootstrap of cluster ",
+                    "met a server of a second cluster with the same ids",
+                    "rebuild no member; see 'A second bootstrap' in kv-server/docs/recovery.md"),
+            new Rule(
                     Problem.CERTIFICATE_INVALID,
                     "^the certificate .* (expired on|is not valid before) ",
                     "has a certificate that is not valid",

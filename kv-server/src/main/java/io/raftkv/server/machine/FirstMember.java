@@ -148,7 +148,13 @@ public final class FirstMember {
         var directory = replica.members();
         var changes = replica.memberChanges();
         var allocator = new MemberIdAllocator(directory, changes, replica.requests());
-        machine.discovery().open(node::status, directory, allocator, replica.requests()::hashOnceApplied);
+        machine.discovery()
+                .open(
+                        node::status,
+                        machine.transport()::nonces,
+                        directory,
+                        allocator,
+                        replica.requests()::hashOnceApplied);
         machine.discovery()
                 .open(new Admission(
                         config,

@@ -163,7 +163,12 @@ final class ClusterDiscovery {
                 .toList();
         if (clusters.size() > 1
                 || (removed != null && clusters.getFirst() != removed.identity().clusterId())) {
-            return waitFor("the members of --initial-cluster belong to different clusters; correct this flag");
+            var places = answers.entrySet().stream()
+                    .map(each -> each.getKey() + " is in "
+                            + Long.toHexString(each.getValue().getClusterId()))
+                    .toList();
+            return waitFor("the members of --initial-cluster belong to different clusters: " + String.join(", ", places)
+                    + "; correct this flag, or stop the servers of a cluster that a recovery has replaced");
         }
         var asFounder = foundedWithThisServer(List.copyOf(answers.values()));
         return asFounder != null ? asFounder : join(answers);
@@ -229,8 +234,8 @@ final class ClusterDiscovery {
                 reasons.add(url + ": " + refused.getMessage());
             }
         }
-        return waitFor("the cluster has not admitted this server, which takes a majority of its members: "
-                + String.join("; ", reasons));
+        return waitFor("the cluster has not admitted this server: " + String.join("; ", reasons)
+                + ". If it has lost its majority for good, see kv-server/docs/recovery.md");
     }
 
     private boolean isDelayOver() {

@@ -86,7 +86,8 @@ record NewcomerQuestion(ServerConfig config, NewcomerRequest request) {
                                 + " server its id"
                         : "no member of --initial-cluster could tell this server its id: "
                                 + String.join("; ", reasons)
-                                + ". Start the other members first, or correct their URLs in --initial-cluster");
+                                + ". That takes a majority; if it is lost for good, see kv-server/docs/recovery.md."
+                                + " Start the other members first, or correct their URLs in --initial-cluster");
     }
 
     /** The identity that an answer gives to this server. */

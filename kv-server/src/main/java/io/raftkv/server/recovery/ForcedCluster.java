@@ -2,6 +2,7 @@ package io.raftkv.server.recovery;
 
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
 import io.raftkv.server.backup.restore.StoreRestore;
@@ -91,11 +92,14 @@ public final class ForcedCluster {
         }
     }
 
-    private boolean hasMajority(ClusterIdentity owner, PeerClient peers) {
+    /** A majority that has lost its data and bootstrapped again does not count. */
+    private boolean hasMajority(ClusterIdentity owner, PeerClient peers) throws IOException {
+        var nonces = StoredIdentity.nonces(dataDir, owner);
         var others = PeerUrls.except(owner.memberId(), owner.addresses());
         config.cluster().members().forEach(member -> others.add(member.peerUrl()));
         return peers.confirmedSurvey(others).values().stream()
-                .anyMatch(answer -> answer.getClusterId() == owner.clusterId());
+                .anyMatch(answer -> answer.getClusterId() == owner.clusterId()
+                        && !Introductions.conflict(nonces, answer.getNoncesMap()));
     }
 
     private void recover(ClusterIdentity owner, Consumer<String> progress) throws BackupException, IOException {

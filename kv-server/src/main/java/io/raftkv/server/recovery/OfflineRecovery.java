@@ -4,6 +4,7 @@ import io.raftkv.client.ctl.BackupCatalog;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.backup.restore.Restore;
 import io.raftkv.server.config.StartRefusedException;
@@ -167,5 +168,13 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
         }
         progress.accept("reading " + directory);
         members.add(StoppedMember.open(directory, owner, scratch));
+        var nonces = members.getLast().nonces();
+        for (int earlier = 0; earlier < members.size() - 1; earlier++) {
+            if (Introductions.conflict(nonces, members.get(earlier).nonces())) {
+                throw new BackupException(survivors.get(earlier) + " and " + directory
+                        + " come from two bootstraps of cluster " + owner.hexClusterId()
+                        + "; leave out the servers that had lost their data and formed it again");
+            }
+        }
     }
 }

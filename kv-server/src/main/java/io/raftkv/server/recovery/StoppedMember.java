@@ -10,6 +10,7 @@ import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.StoreState;
 import io.raftkv.server.state.KvStateMachine;
@@ -32,6 +33,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -166,6 +168,11 @@ public final class StoppedMember implements AutoCloseable {
     /** Whose data this is. */
     public ClusterIdentity owner() {
         return owner;
+    }
+
+    /** See {@link StoredIdentity#nonces}. */
+    public Map<Long, Long> nonces() throws IOException {
+        return StoredIdentity.nonces(copy, owner);
     }
 
     /** The replicas of the keyspaces besides the first. */

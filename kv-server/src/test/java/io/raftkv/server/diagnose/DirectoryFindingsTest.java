@@ -10,6 +10,7 @@ import io.raftkv.raft.core.LogPosition;
 import io.raftkv.server.members.ClusterIdentity;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DirectoryFindingsTest {
@@ -31,13 +32,21 @@ class DirectoryFindingsTest {
     }
 
     @Test
-    void neitherCopiesNorOtherClustersMakeAMajority() {
-        var findings = judge(intact(7, 1, 10, 10), intact(7, 2, 10, 10), intact(7, 2, 9, 9), intact(8, 3, 99, 99));
+    void copiesMakeNoMajority() {
+        var findings = judge(intact(7, 1, 10, 10), intact(7, 2, 10, 10), intact(7, 2, 9, 9));
+
+        assertThat(findings).extracting(Finding::problem).startsWith(Problem.DUPLICATE_NAME, Problem.RECOVERY);
+        assertThat(findings.get(1).cause()).contains("ends at entry 10", "not a majority");
+    }
+
+    @Test
+    void aMajorityIsNotToBeStartedIfAnotherClusterMayHaveReplacedIt() {
+        var findings = judge(intact(7, 1, 10, 10), intact(7, 2, 10, 10), intact(7, 3, 10, 10), intact(8, 4, 99, 99));
 
         assertThat(findings)
                 .extracting(Finding::problem)
-                .startsWith(Problem.OTHER_CLUSTER, Problem.DUPLICATE_NAME, Problem.RECOVERY);
-        assertThat(findings.get(2).cause()).contains("ends at entry 10", "not a majority");
+                .startsWith(Problem.OTHER_CLUSTER)
+                .doesNotContain(Problem.RECOVERY);
     }
 
     private static Finding first(Directory... directories) {
@@ -51,6 +60,6 @@ class DirectoryFindingsTest {
     private static Directory intact(long cluster, long id, long lastIndex, long applied) {
         var owner = new ClusterIdentity(cluster, id, "n" + id, ClusterIdentity.Origin.FOUNDER, "", List.of());
         return new Directory.Intact(
-                Path.of("d" + id), owner, new LogPosition(lastIndex, 1), FIVE, applied, applied, List.of());
+                Path.of("d" + id), owner, Map.of(), new LogPosition(lastIndex, 1), FIVE, applied, applied, List.of());
     }
 }

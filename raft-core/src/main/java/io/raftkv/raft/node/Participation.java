@@ -8,6 +8,7 @@ import io.raftkv.raft.snapshot.SnapshotPart;
 import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,11 @@ import org.slf4j.LoggerFactory;
  * <p>One case cannot be recognized: this server has lost its disk, and every other running member has no entries
  * and was never connected to this server while it took part. To exclude it, wait until every member has entries
  * before the cluster stores anything important.
+ *
+ * <p>If a majority loses its disks while the others are down, nobody objects, and it bootstraps the cluster a second time. Both
+ * logs then have different entries with the same index and term, which Raft would take for equal (P 5.3). So each server that
+ * bootstraps draws a nonce, and servers pass on all that they know. Any two majorities share a member, whose two nonces keep them
+ * apart.
  */
 final class Participation implements Transport.Introductions {
 
@@ -231,6 +237,19 @@ final class Participation implements Transport.Introductions {
     }
 
     @Override
+    public Map<Long, Long> nonces() {
+        return participants.nonces();
+    }
+
+    /** A server that still waits does not know its cluster yet. It hears the nonces when it introduces itself again. */
+    @Override
+    public void hearNonces(Map<Long, Long> nonces) {
+        if (hasBegun && !nonces().keySet().containsAll(nonces.keySet())) {
+            writer.accept(new LogWriter.Job.NoteParticipants(list -> list.addNonces(nonces)));
+        }
+    }
+
+    @Override
     public boolean wasRemoved(long peer) {
         return removals.includes(peer);
     }
@@ -286,13 +305,18 @@ final class Participation implements Transport.Introductions {
     }
 
     private void decide() {
+        boolean bootstraps;
         synchronized (this) {
             if (isDecided || !isConfirmed()) {
                 return;
             }
             isDecided = true;
+            bootstraps = configuration.voters().contains(self) && majorityHasEmptyLog();
         }
         writer.accept(new LogWriter.Job.NoteParticipants(list -> {
+            if (bootstraps) {
+                list.addNonces(Map.of(self, new SecureRandom().nextLong()));
+            }
             list.add(self);
             hasBegun = true;
             transport.introduceAgain();
@@ -307,9 +331,13 @@ final class Participation implements Transport.Introductions {
             return answers.getOrDefault(leader, Answer.UNREACHABLE) != Answer.UNREACHABLE;
         }
         int majority = voters.size() / 2 + 1;
-        long emptyLogs = count(voters, Answer.NEW_HERE_AND_EMPTY_LOG);
-        long others = emptyLogs + count(voters, Answer.NEW_HERE) - 1;
-        return answers.keySet().containsAll(voters) && (emptyLogs >= majority || others > voters.size() - majority);
+        long others = count(voters, Answer.NEW_HERE_AND_EMPTY_LOG) + count(voters, Answer.NEW_HERE) - 1;
+        return answers.keySet().containsAll(voters) && (majorityHasEmptyLog() || others > voters.size() - majority);
+    }
+
+    private boolean majorityHasEmptyLog() {
+        var voters = configuration.voters();
+        return count(voters, Answer.NEW_HERE_AND_EMPTY_LOG) > voters.size() / 2;
     }
 
     private long count(List<Long> voters, Answer answer) {

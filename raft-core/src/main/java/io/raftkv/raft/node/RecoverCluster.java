@@ -5,6 +5,7 @@ import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.transport.Transport;
 import java.util.Comparator;
 import java.util.List;
 
@@ -33,7 +34,8 @@ public final class RecoverCluster {
      *
      * @param servers all members of the configuration
      * @return the survivor whose data they have
-     * @throws IllegalArgumentException if there is no survivor, or the servers do not match the configuration
+     * @throws IllegalArgumentException if there is no survivor, the survivors come from two bootstraps of the cluster, or the
+     *     servers do not match the configuration
      * @throws StorageException if a disk fails
      */
     public static Survivor run(List<Survivor> survivors, Configuration configuration, List<NewServer> servers) {
@@ -43,6 +45,12 @@ public final class RecoverCluster {
                 .toList();
         if (!ids.equals(configuration.members().stream().sorted().toList())) {
             throw new IllegalArgumentException("the new servers " + ids + " are not the members of " + configuration);
+        }
+        if (survivors.stream()
+                .anyMatch(one -> survivors.stream()
+                        .anyMatch(other -> Transport.Introductions.conflict(one.nonces(), other.nonces())))) {
+            throw new IllegalArgumentException(
+                    "the survivors come from two bootstraps of the cluster; leave out those that had lost their data");
         }
         var best = best(survivors);
         best.applyAll(index -> {});

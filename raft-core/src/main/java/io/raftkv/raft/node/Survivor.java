@@ -12,6 +12,7 @@ import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.function.LongConsumer;
 
 /** The data of a stopped server whose cluster has lost its majority; see {@link RecoverCluster}. For use by one thread. */
@@ -72,6 +73,10 @@ public final class Survivor implements AutoCloseable {
         return state.configurations().isEmpty()
                 ? state.snapshot().configuration()
                 : state.configurations().getLast().configuration();
+    }
+
+    Map<Long, Long> nonces() {
+        return storage.participants().nonces();
     }
 
     /** Whether this log has an entry, or a snapshot has replaced the entry at its index. */

@@ -4,13 +4,17 @@ import io.raftkv.common.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * The servers that have taken part in the cluster, as far as this one knows, and whether this one has. The cluster may
  * rely on the votes and entries that they have stored. So a server on this list that returns without its data must not
  * take part again under the same id (known bug wiped-voter).
+ *
+ * <p>The same file has the {@link #nonces}. They follow the list, where releases without them do not read.
  *
  * <p>Any thread may ask; only the thread that uses the {@link RaftStorage} may change the list.
  */
@@ -20,14 +24,19 @@ public final class Participants {
 
     private static final FileFormat FORMAT = new FileFormat(0x7261_6674_6b76_2d70L, 1); // "raftkv-p"
 
+    /** Far more than the members of any bootstrap. It limits what a peer can make this server store. */
+    private static final int MAX_NONCES = 256;
+
     private final CheckedFile file;
     private final Identity identity;
     private volatile Set<Long> ids;
+    private volatile Map<Long, Long> nonces;
 
-    private Participants(CheckedFile file, Identity identity, Set<Long> ids) {
+    private Participants(CheckedFile file, Identity identity, Set<Long> ids, Map<Long, Long> nonces) {
         this.file = file;
         this.identity = identity;
         this.ids = ids;
+        this.nonces = nonces;
     }
 
     /**
@@ -39,17 +48,48 @@ public final class Participants {
     static Participants open(Disk disk, Identity identity, boolean hasData) throws IOException {
         var file = new CheckedFile(disk, "", NAME, FORMAT);
         var ids = new TreeSet<Long>();
+        var nonces = new TreeMap<Long, Long>();
         var content = file.exists() ? file.read() : null;
         if (content != null) {
             IdentityFile.requireSame(new Identity(content.getLong(), content.getLong()), identity, file.where());
             for (long count = content.getLong(); count > 0; count--) {
                 ids.add(content.getLong());
             }
+            while (content.remaining() >= 2 * Long.BYTES) {
+                nonces.put(content.getLong(), content.getLong());
+            }
         }
         if (hasData) {
             ids.add(identity.serverId());
         }
-        return new Participants(file, identity, Set.copyOf(ids));
+        return new Participants(file, identity, Set.copyOf(ids), Map.copyOf(nonces));
+    }
+
+    /**
+     * Reads the {@link #nonces} of a server that is not running, and changes nothing.
+     *
+     * @throws StorageException if the file belongs to another server, or has a later format
+     */
+    public static Map<Long, Long> noncesOn(Disk disk, Identity identity) throws IOException {
+        return open(disk, identity, /* hasData= */ false).nonces();
+    }
+
+    /** The random numbers that initial members drew when they bootstrapped this cluster, by their ids, as far as they are known. */
+    public Map<Long, Long> nonces() {
+        return nonces;
+    }
+
+    /** Adds the nonces of members that have none yet; durable on return. */
+    public void addNonces(Map<Long, Long> more) {
+        var all = new TreeMap<>(nonces);
+        more.forEach((server, nonce) -> {
+            if (all.size() < MAX_NONCES) {
+                all.putIfAbsent(server, nonce);
+            }
+        });
+        if (all.size() > nonces.size()) {
+            replace(ids, all);
+        }
     }
 
     /** Whether {@code server} has taken part in the cluster. */
@@ -67,7 +107,7 @@ public final class Participants {
         if (!ids.contains(server)) {
             var more = new TreeSet<>(ids);
             more.add(server);
-            replace(more);
+            replace(more, nonces);
         }
     }
 
@@ -78,14 +118,15 @@ public final class Participants {
     public void retain(Collection<Long> members) {
         var fewer = new TreeSet<>(ids);
         if (fewer.removeIf(id -> id != identity.serverId() && !members.contains(id))) {
-            replace(fewer);
+            replace(fewer, nonces);
         }
     }
 
-    private void replace(Set<Long> servers) {
-        var content = ByteBuffer.allocate((3 + servers.size()) * Long.BYTES);
+    private void replace(Set<Long> servers, Map<Long, Long> newNonces) {
+        var content = ByteBuffer.allocate((3 + servers.size() + 2 * newNonces.size()) * Long.BYTES);
         content.putLong(identity.clusterId()).putLong(identity.serverId()).putLong(servers.size());
         servers.forEach(content::putLong);
+        newNonces.forEach((server, nonce) -> content.putLong(server).putLong(nonce));
         try {
             file.write(content.flip());
         } catch (IOException e) {
@@ -94,6 +135,7 @@ public final class Participants {
                             + ". Repair the disk or free some space, then restart this server",
                     e);
         }
+        nonces = Map.copyOf(newNonces);
         ids = Set.copyOf(servers);
     }
 }

@@ -13,9 +13,9 @@
  *     file of the first start, and when a later release raises the version</td></tr>
  * <tr><td>{@code vote}</td><td>current term and vote, twice</td> <td>in place, one copy after the other, each fsynced;
  *     as a new file at each start</td></tr>
- * <tr><td>{@code participants}</td><td>the servers that have taken part in the cluster, as far as this one knows; without
- *     this file, the list begins anew</td><td>as a new file when a server is heard for the first time or was
- *     removed</td></tr>
+ * <tr><td>{@code participants}</td><td>the servers that have taken part in the cluster, as far as this one knows, and the
+ *     nonces of its bootstrap; without this file, both begin anew</td><td>as a new file when a server or a nonce is heard of
+ *     for the first time, or a server was removed</td></tr>
  * <tr><td>{@code log/00000000000000000001.log}, ...</td><td>the log; a segment is named after its first index</td>
  *     <td>appended, one fsync for each batch</td></tr>
  * <tr><td>{@code log/truncation}</td><td>the first entry to be deleted, while a truncation is in progress</td>

@@ -180,6 +180,11 @@ public final class GrpcTransport implements SharedTransport {
         return incoming == null ? Map.of() : incoming.reachedAt();
     }
 
+    /** The {@link Introductions#nonces} of this server; none before {@link #start}. Any thread may call it. */
+    public Map<Long, Long> nonces() {
+        return context.currentIntroductions().nonces();
+    }
+
     /**
      * Stops sending and receiving. Returns when the threads have stopped, in less than a second, or after some seconds if
      * a receiver blocks one. Must not be called by these threads.

@@ -154,9 +154,11 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         reachedAt = first.getHello().getReachedAt();
         lane = requireNonNull(Enumerations.decode(first.getHello().getLane()));
         meters = lanes.meters(lane);
+        owner.introductions().hearNonces(first.getHello().getNoncesMap());
         call.sendHeaders(new Metadata());
         call.sendMessage(RaftProto.Welcome.newBuilder()
                 .setHasEmptyLog(owner.introductions().hasEmptyLog())
+                .putAllNonces(owner.introductions().nonces())
                 .build());
         if (owner.introductions().remembers(peer)) {
             requestMany();

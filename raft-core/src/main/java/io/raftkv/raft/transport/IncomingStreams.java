@@ -88,6 +88,11 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
             refuse(stream, handshake.remembered(peer), remote);
             return null;
         }
+        if (Transport.Introductions.conflict(
+                introductions().nonces(), first.getHello().getNoncesMap())) {
+            refuse(stream, handshake.otherBootstrap(), remote);
+            return null;
+        }
         if (peers.find(peer) == null && !peers.isClosed() && introductions().wasRemoved(peer)) {
             refuse(stream, handshake.removed(peer), remote);
             return null;

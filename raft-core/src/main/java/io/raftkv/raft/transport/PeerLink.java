@@ -236,7 +236,8 @@ final class PeerLink {
                 .envelopes()
                 .hello(context.config().self(), peer, SendMethod.PROTOCOL_VERSION, lane, ownAddress.get())
                 .toBuilder();
-        hello.getHelloBuilder().setIsNew(context.currentIntroductions().isNew()).setReachedAt(attemptAddress);
+        var own = context.currentIntroductions();
+        hello.getHelloBuilder().setIsNew(own.isNew()).putAllNonces(own.nonces()).setReachedAt(attemptAddress);
         attempt.start(hello.build());
     }
 
@@ -263,6 +264,7 @@ final class PeerLink {
         connectedSince = System.nanoTime();
         meters.connected();
         linkLog.reached(streamAddress);
+        context.currentIntroductions().hearNonces(welcome.getNoncesMap());
         context.currentIntroductions().accepted(peer, welcome.getHasEmptyLog());
         drain();
     }

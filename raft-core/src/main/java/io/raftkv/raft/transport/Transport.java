@@ -64,6 +64,24 @@ public interface Transport extends AutoCloseable {
             then.run();
         }
 
+        /**
+         * The random numbers that initial members drew when they bootstrapped the cluster, by their ids, as far as this server
+         * knows them. A transport tells them to each peer, and refuses a peer whose nonces {@linkplain #conflict conflict}.
+         */
+        default Map<Long, Long> nonces() {
+            return Map.of();
+        }
+
+        /** A peer has told its {@link #nonces}, when it connected or accepted a connection, and they do not conflict. */
+        default void hearNonces(Map<Long, Long> nonces) {}
+
+        /** Whether a member has two different {@link #nonces}, which proves that there were two bootstraps under the same ids. */
+        static boolean conflict(Map<Long, Long> some, Map<Long, Long> others) {
+            return some.entrySet().stream()
+                    .anyMatch(own ->
+                            !others.getOrDefault(own.getKey(), own.getValue()).equals(own.getValue()));
+        }
+
         /** A peer accepts messages of this server. */
         default void accepted(long peer, boolean hasEmptyLog) {}
 

@@ -26,7 +26,7 @@
  * <tr><td>{@code raft.transport.malformed.messages}</td> <td>peer, lane, reason: unreadable, misaddressed, impossible,
  *     damaged, oversized</td><td>invalid messages, which were dropped</td></tr>
  * <tr><td>{@code raft.transport.refused.streams}</td> <td>reason: no_hello, other_version, other_cluster, other_group,
- *     other_server, lost_data, unknown_peer,
+ *     other_server, lost_data, other_bootstrap, unknown_peer,
  *     unknown_lane, tls</td><td>refused streams</td></tr>
  * <tr><td>{@code raft.transport.connections}</td><td>peer, lane</td><td>how often a connection to the peer was
  *     made</td></tr>

@@ -201,4 +201,31 @@ class ReturningServersTest {
             return socket.getLocalPort();
         }
     }
+
+    @Test
+    void serverWithDataDoesNotMergeWithAMajorityThatHasBootstrappedAgain() {
+        cluster.keySet().forEach(id -> start(id, "n" + id, cluster));
+        add(1, 5);
+        cluster.keySet().forEach(this::awaitParticipation);
+        long lastIndex = running.get(1L).status().lastLogIndex();
+        List.of(1L, 2L, 3L).forEach(this::close);
+        start(2, "empty2", cluster);
+        start(3, "empty3", cluster);
+        while (running.get(2L).status().lastLogIndex() < lastIndex + 10) {
+            add(2, 1);
+        }
+
+        try (var log = new LogRecorder()) {
+            start(1, "n1", cluster);
+            await().until(() -> running.get(1L).status().leader() != 0
+                    || log.lines("peer refused the connection").stream()
+                                    .filter(line -> line.contains("another bootstrap"))
+                                    .count()
+                            >= 2);
+        }
+
+        assertThat(running.get(1L).status().leader()).isZero();
+        assertThat(running.get(1L).status().lastLogIndex()).isLessThan(lastIndex + 10);
+        assertThat(add(2, 0)).isGreaterThanOrEqualTo(10);
+    }
 }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,6 +171,45 @@ class ParticipationTest {
         assertThat(participation.remembers(3)).isTrue();
         participation.observe(without, 5);
         assertThat(participation.remembers(3)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 0"})
+    void onlyServerThatBootstrapsDrawsANonce(boolean othersAreEmpty, int nonces) {
+        var participation = participation(configuration(3));
+        participation.start(message -> {}, part -> {});
+        participation.accepted(2, othersAreEmpty);
+        participation.accepted(3, othersAreEmpty);
+
+        assertThat(participation.hasBegun()).isTrue();
+        assertThat(participation.nonces()).hasSize(nonces);
+    }
+
+    @Test
+    void serverKeepsTheFirstNoncesThatItHearsOnceItTakesPart() {
+        var participation = participation(configuration(2));
+        participation.start(message -> {}, part -> {});
+        participation.hearNonces(Map.of(2L, 19L));
+        participation.accepted(2, false);
+
+        participation.hearNonces(Map.of(2L, 20L));
+        participation.hearNonces(Map.of(2L, 21L, 3L, 30L));
+        participation.remember(3, () -> {});
+        participation.observe(new ConfigurationEntry(5, configuration(2)), 5);
+        storage.close();
+        open();
+
+        assertThat(storage.participants().nonces()).isEqualTo(Map.of(2L, 20L, 3L, 30L));
+    }
+
+    @Test
+    void peerCannotMakeAServerStoreAnyNumberOfNonces() {
+        var participation = participation(configuration(1));
+        participation.start(message -> {}, part -> {});
+
+        participation.hearNonces(LongStream.range(2, 10_000).boxed().collect(Collectors.toMap(id -> id, id -> id)));
+
+        assertThat(participation.nonces()).hasSize(256).containsKey(1L);
     }
 
     private static Configuration configuration(int voters) {

@@ -17,6 +17,8 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
     private static final String READ_LOG =
             "on its machine, 'journalctl -u raft-kv | kvctl diagnose --log=-' shows why it does not run";
 
+    private static final String REFUSED_STREAMS = "raft_transport_refused_streams_total";
+
     /** Why a member refuses another server, by the label of the metric. */
     private static final Map<String, String> REFUSALS = Map.of(
             "other_cluster", "belongs to another cluster",
@@ -34,6 +36,9 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
         if (facts.servers().isEmpty()) {
             nobodyAnswers();
             return;
+        }
+        if (hasTwoBootstraps()) {
+            return; // each member then seems to be down, behind or cut off
         }
         var missing = facts.members().stream()
                 .filter(member -> facts.servers().stream().noneMatch(server -> server.id() == member.id()))
@@ -53,6 +58,21 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
         facts.servers().forEach(this::checkProgress);
         facts.members().forEach(this::checkLostEntries);
         checkLeaderChanges();
+    }
+
+    private boolean hasTwoBootstraps() {
+        var refusing = facts.servers().stream()
+                .filter(server ->
+                        server.recent().where("reason", "other_bootstrap").value(REFUSED_STREAMS) > 0)
+                .toList();
+        if (!refusing.isEmpty()) {
+            report(
+                    Problem.OTHER_CLUSTER,
+                    "there are two clusters with the same ids, because servers that had lost their data have formed it a second time."
+                            + " These members refuse servers of the other one: " + facts.names(refusing),
+                    "stop the servers that had lost their data, and rebuild no member; see 'A second bootstrap' in kv-server/docs/recovery.md");
+        }
+        return !refusing.isEmpty();
     }
 
     private void nobodyAnswers() {
@@ -84,7 +104,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.NO_MAJORITY,
                     "the servers that run have no leader, and do not report their status: " + reasons,
                     "start the members that are down. A login with a password needs a majority; to learn more, use a"
-                            + " client certificate");
+                            + " client certificate. If a majority has lost its data, see kv-server/docs/recovery.md");
         } else {
             report(
                     Problem.NO_ANSWER,
@@ -127,9 +147,10 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
         report(
                 Problem.NO_MAJORITY,
                 "the cluster has lost its majority and accepts no writes: " + lost.size() + " of " + voters
-                        + " voters do not answer: "
+                        + " voters are down or have no data: "
                         + lost.stream().map(member -> facts.name(member.id())).collect(Collectors.joining(", ")),
-                "start them. If they are lost for good, stop the others and run 'kvutl recover' on their data directories; or restart only "
+                "start them. If their data is lost for good, first keep their servers stopped, which could form a new, empty cluster."
+                        + " Then stop the others and run 'kvutl recover' on their data directories; or restart only "
                         + facts.name(best) + ", which has applied most, with --force-new-cluster");
     }
 
@@ -159,7 +180,8 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             report(
                     Problem.DATA_LOST,
                     name + " runs without its data, and is " + reason,
-                    "if its volume is only missing, mount it and restart the server; otherwise let it rebuild itself");
+                    "if its volume is only missing, mount it and restart the server. "
+                            + rebuild(id, "If it does not rebuild itself"));
         } else if (isHeard) {
             report(
                     Problem.MEMBER_DOWN,
@@ -175,10 +197,15 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.MEMBER_DOWN,
                     name + " is down: " + reason,
                     isRaftKv()
-                            ? "start or restart it; " + READ_LOG
-                                    + ". If its data is lost, start it with --rebuild-from-peers=" + id
+                            ? "start or restart it; " + READ_LOG + ". " + rebuild(id, "If its data is lost")
                             : "start or restart it; its log shows why it does not run");
         }
+    }
+
+    private String rebuild(String id, String condition) {
+        return facts.servers().stream().anyMatch(ServerFacts::servesClients)
+                ? condition + ", start it with --rebuild-from-peers=" + id
+                : "It can be rebuilt only when the cluster has a majority again";
     }
 
     /** This is the view through a tunnel to one follower. */
@@ -204,7 +231,8 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                                 .orElse("")
                         + " belongs to another cluster: " + cluster(server) + ", not "
                         + cluster(facts.servers().getFirst()),
-                "keep clients away from it, because it has other data. "
+                "if it was recovered or restored from this cluster, it replaces this cluster: stop these members instead. Otherwise"
+                        + " keep clients away from it, because it has other data. "
                         + place.map(member -> "Start it with the member's own data directory, or with an empty one and"
                                         + " --rebuild-from-peers=" + Long.toHexString(member.id()))
                                 .orElse("To make it a member, use 'kvctl member add' and an empty data directory"));
@@ -215,7 +243,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
     }
 
     private void checkRefusals(ServerFacts server) {
-        for (var refused : server.recent().all("raft_transport_refused_streams_total")) {
+        for (var refused : server.recent().all(REFUSED_STREAMS)) {
             var reason = REFUSALS.get(refused.label("reason"));
             if (reason != null && refused.value() > 0) {
                 report(

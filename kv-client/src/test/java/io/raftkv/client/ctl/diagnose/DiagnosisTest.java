@@ -96,6 +96,7 @@ class DiagnosisTest {
 
         assertThat(problems()).containsExactly(Problem.NO_MAJORITY, Problem.MEMBER_DOWN, Problem.MEMBER_DOWN);
         assertThat(findings().getFirst().remedy()).contains("kvutl recover", "restart only c (", "--force-new-cluster");
+        assertThat(findings()).noneMatch(finding -> finding.remedy().contains("--rebuild-from-peers"));
     }
 
     @Test

@@ -1,0 +1,81 @@
+package io.raftkv.server;
+
+import static io.raftkv.server.OperatedCluster.kvutl;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftkv.server.store.rocksdb.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two of three members have lost their disks, and have formed an empty cluster with the same ids while the third was down. */
+@ExtendWith(PatientAwaits.class)
+@Tag("slow")
+class SecondBootstrapIT {
+
+    @TempDir
+    Path directory;
+
+    private OperatedCluster cluster;
+
+    @BeforeEach
+    void bootstrapTwice() throws IOException {
+        cluster = new OperatedCluster(directory, 3);
+        cluster.start(1, 2, 3);
+        cluster.kvctl(1, "keyspace add events").ok();
+        cluster.kvctl(1, "put original 1").ok();
+        cluster.stop(1, 2, 3);
+        DirectoryTree.delete(cluster.data(2));
+        DirectoryTree.delete(cluster.data(3));
+        cluster.start(2, 3);
+        cluster.kvctl(2, "put second 2").ok();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void bothSidesKeepTheirDataAndEveryToolNamesTheCause() {
+        cluster.startWith(1, "--election-timeout=500");
+
+        for (int asked : List.of(1, 2)) {
+            await().untilAsserted(
+                            () -> assertThat(cluster.kvctl(asked, "diagnose").failed())
+                                    .startsWith("CRITICAL: there are two clusters with the same ids")
+                                    .doesNotContain("--rebuild-from-peers", "member remove"));
+        }
+        assertThat(cluster.kvctl(1, "get --from-key a --consistency=s").ok())
+                .contains("original")
+                .doesNotContain("second");
+        assertThat(cluster.kvctl(2, "get --from-key a").ok()).contains("second").doesNotContain("original");
+
+        cluster.stop(1, 2, 3);
+        assertThat(kvutl("recover --dry-run " + cluster.data(2) + " " + cluster.data(3) + " " + cluster.data(1))
+                        .failed())
+                .contains("come from two bootstraps");
+        assertThat(kvutl("diagnose --data-dir=%s --data-dir=%s --data-dir=%s"
+                                .formatted(cluster.data(1), cluster.data(2), cluster.data(3)))
+                        .failed())
+                .contains("comes from another bootstrap")
+                .doesNotContain("start their servers");
+    }
+
+    @Test
+    void theSecondClusterDoesNotKeepTheSurvivorFromBeingRecovered() {
+        cluster.startWith(1, "--force-new-cluster");
+
+        assertThat(cluster.kvctl(1, "get --from-key a").ok())
+                .contains("original")
+                .doesNotContain("second");
+        assertThat(cluster.kvctl(1, "keyspace list").ok()).contains("events");
+    }
+}
