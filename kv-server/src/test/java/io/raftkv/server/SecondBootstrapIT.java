@@ -24,11 +24,13 @@ class SecondBootstrapIT {
     Path directory;
 
     private OperatedCluster cluster;
+    private String survivor;
 
     @BeforeEach
     void bootstrapTwice() throws IOException {
         cluster = new OperatedCluster(directory, 3);
         cluster.start(1, 2, 3);
+        survivor = cluster.server(1).identity().hexMemberId();
         cluster.kvctl(1, "keyspace add events").ok();
         cluster.kvctl(1, "put original 1").ok();
         cluster.stop(1, 2, 3);
@@ -67,6 +69,15 @@ class SecondBootstrapIT {
                         .failed())
                 .contains("comes from another bootstrap")
                 .doesNotContain("start their servers");
+    }
+
+    @Test
+    void theSecondClusterNeitherRemovesNorOutvotesTheSurvivor() {
+        cluster.kvctl(2, "member remove " + survivor).ok();
+
+        cluster.startWith(1, "--election-timeout=500", "--feature-gates=InitialCorruptCheck=true");
+
+        assertThat(cluster.kvctl(1, "get original --consistency=s").ok()).contains("original");
     }
 
     @Test

@@ -7,11 +7,13 @@ import io.raftkv.raft.node.TraceFile;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.api.KeyspacesService;
 import io.raftkv.server.api.port.WaitingPorts;
 import io.raftkv.server.api.route.ServedKeyspace;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.config.Url;
 import io.raftkv.server.lifecycle.Lifecycle;
 import io.raftkv.server.members.Admission;
 import io.raftkv.server.members.Bootstrap;
@@ -37,6 +39,7 @@ import io.raftkv.server.upkeep.PeerHashSurvey;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -87,7 +90,8 @@ public final class FirstMember {
         var node = replica.node();
         this.leaderTransfer =
                 new LeaderTransfer(node, machine.clock(), config.timers().electionTimeout());
-        this.removalWatch = new RemovalWatch(node, replica.members(), identity, machine.peers());
+        this.removalWatch =
+                new RemovalWatch(node, replica.members(), identity, machine.peers(), machine.transport()::nonces);
         this.retirementWatch = new RetirementWatch(node, replica.store(), leaderTransfer, machine.clock());
         followMembers();
     }
@@ -186,16 +190,23 @@ public final class FirstMember {
      * @throws StartRefusedException if they ask for it at the start, and it differs
      */
     public void checkForCorruption() {
-        var hashes = new PeerHashSurvey(
-                identity.clusterId(),
-                () -> PeerUrls.except(
-                        identity.memberId(),
-                        replica.node().status().configuration().addresses()),
-                machine.peers());
+        var hashes = new PeerHashSurvey(identity.clusterId(), this::peersToCompareWith, machine.peers());
         var corruptionCheck = replica.checkForCorruption(hashes);
         if (config.upkeep().initialCorruptCheck()) {
             InitialCorruptCheck.run(corruptionCheck, replica.requests(), identity);
         }
+    }
+
+    /** A second bootstrap of the cluster has other data, and would outvote the member that has the original. */
+    private Collection<Url> peersToCompareWith() {
+        var urls = PeerUrls.except(
+                identity.memberId(), replica.node().status().configuration().addresses());
+        machine.peers().survey(urls).forEach((url, answer) -> {
+            if (Introductions.conflict(machine.transport().nonces(), answer.getNoncesMap())) {
+                urls.remove(url);
+            }
+        });
+        return urls;
     }
 
     public Replica replica() {

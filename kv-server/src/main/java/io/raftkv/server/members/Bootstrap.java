@@ -1,9 +1,11 @@
 package io.raftkv.server.members;
 
 import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageOptions;
+import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.InitialCluster;
 import io.raftkv.server.config.InitialMember;
@@ -12,6 +14,7 @@ import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.proto.MemberAttributes;
 import io.raftkv.server.proto.MembersAnswer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -246,7 +249,19 @@ public final class Bootstrap {
      * server finds out while it runs.
      */
     private boolean wasRemoved(ClusterIdentity identity) {
-        return peers.survey(otherUrls(identity)).values().stream().anyMatch(answer -> isRemoved(answer, identity));
+        return peers.survey(otherUrls(identity)).values().stream()
+                .anyMatch(answer -> isRemoved(answer, identity) && !isOfOtherBootstrap(answer, identity));
+    }
+
+    private boolean isOfOtherBootstrap(MembersAnswer answer, ClusterIdentity identity) {
+        try {
+            return Introductions.conflict(StoredIdentity.nonces(config.dataDir(), identity), answer.getNoncesMap());
+        } catch (IOException e) {
+            throw new StartRefusedException(
+                    "data directory " + config.dataDir() + " cannot be read: " + FileTrouble.reason(e)
+                            + "; fix that, and start the server again",
+                    e);
+        }
     }
 
     static void refuseIfIn(MembersAnswer answer, ClusterIdentity identity) {

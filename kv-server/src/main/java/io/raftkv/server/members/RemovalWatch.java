@@ -3,8 +3,11 @@ package io.raftkv.server.members;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
+import io.raftkv.raft.transport.Transport.Introductions;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Detects while the server runs that it was removed from the cluster. Its own log may say so. But the remaining members
@@ -21,15 +24,23 @@ public final class RemovalWatch {
     private final MemberDirectory directory;
     private final ClusterIdentity identity;
     private final PeerClient peers;
+    private final Supplier<Map<Long, Long>> nonces;
     private final CompletableFuture<Void> removal = new CompletableFuture<>();
 
     private int looksWithoutLeader;
 
-    public RemovalWatch(RaftNode<?> node, MemberDirectory directory, ClusterIdentity identity, PeerClient peers) {
+    /** @param nonces those of this server; the answers of another bootstrap of the cluster do not count */
+    public RemovalWatch(
+            RaftNode<?> node,
+            MemberDirectory directory,
+            ClusterIdentity identity,
+            PeerClient peers,
+            Supplier<Map<Long, Long>> nonces) {
         this.node = node;
         this.directory = directory;
         this.identity = identity;
         this.peers = peers;
+        this.nonces = nonces;
     }
 
     /** Completes when it is certain that this server was removed from the cluster. */
@@ -68,7 +79,7 @@ public final class RemovalWatch {
         var others = PeerUrls.except(identity.memberId(), configuration.addresses());
         others.addAll(PeerUrls.except(identity.memberId(), identity.addresses()));
         for (var answer : peers.survey(others).values()) {
-            if (Bootstrap.isRemoved(answer, identity)) {
+            if (Bootstrap.isRemoved(answer, identity) && !Introductions.conflict(nonces.get(), answer.getNoncesMap())) {
                 removal.complete(null);
             }
         }

@@ -12,6 +12,7 @@ import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -42,8 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If a majority loses its disks while the others are down, nobody objects, and it bootstraps the cluster a second time. Both
  * logs then have different entries with the same index and term, which Raft would take for equal (P 5.3). So each server that
- * bootstraps draws a nonce, and servers pass on all that they know. Any two majorities share a member, whose two nonces keep them
- * apart.
+ * bootstraps draws a nonce, and servers pass on all that they know. Any two majorities of the same voters share a member, whose two
+ * nonces keep them apart. A hash of the initial voters is passed on like a nonce, for a second bootstrap with other voters.
  */
 final class Participation implements Transport.Introductions {
 
@@ -244,7 +245,8 @@ final class Participation implements Transport.Introductions {
     /** A server that still waits does not know its cluster yet. It hears the nonces when it introduces itself again. */
     @Override
     public void hearNonces(Map<Long, Long> nonces) {
-        if (hasBegun && !nonces().keySet().containsAll(nonces.keySet())) {
+        boolean isNews = !nonces().keySet().containsAll(nonces.keySet());
+        if (hasBegun && isNews && !Transport.Introductions.conflict(nonces(), nonces)) {
             writer.accept(new LogWriter.Job.NoteParticipants(list -> list.addNonces(nonces)));
         }
     }
@@ -314,15 +316,19 @@ final class Participation implements Transport.Introductions {
             bootstraps = configuration.voters().contains(self) && majorityHasEmptyLog();
         }
         writer.accept(new LogWriter.Job.NoteParticipants(list -> {
-            if (bootstraps) {
-                list.addNonces(Map.of(self, new SecureRandom().nextLong()));
-            }
-            list.add(self);
+            list.addSelf(bootstraps ? drawNonces() : Map.of());
             hasBegun = true;
             transport.introduceAgain();
             beginning.complete(null);
             onNews.run();
         }));
+    }
+
+    private Map<Long, Long> drawNonces() {
+        long voters = configuration.voters().stream()
+                .sorted()
+                .reduce(0L, (hash, id) -> new SplittableRandom(hash ^ id).nextLong());
+        return Map.of(self, new SecureRandom().nextLong(), Participants.INITIAL_VOTERS, voters);
     }
 
     private boolean isConfirmed() {

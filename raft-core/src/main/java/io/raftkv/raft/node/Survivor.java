@@ -8,6 +8,7 @@ import io.raftkv.raft.core.SnapshotMetadata;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
+import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
@@ -18,6 +19,8 @@ import java.util.function.LongConsumer;
 /** The data of a stopped server whose cluster has lost its majority; see {@link RecoverCluster}. For use by one thread. */
 public final class Survivor implements AutoCloseable {
     private static final long BATCH_BYTES = 4 << 20;
+    private static final StorageOptions WITHOUT_PREALLOCATION =
+            new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1);
 
     private final RaftStorage storage;
     private final StateMachine<?> stateMachine;
@@ -49,7 +52,7 @@ public final class Survivor implements AutoCloseable {
      * @throws StorageException if the data is damaged, in use, or belongs to another server
      */
     public static Survivor open(Disk disk, Identity identity, StateMachine<?> stateMachine) {
-        var storage = RaftStorage.open(disk, identity, new StorageOptions(StorageOptions.DEFAULTS.segmentBytes(), 1));
+        var storage = RaftStorage.open(disk, identity, WITHOUT_PREALLOCATION);
         try {
             return new Survivor(storage, stateMachine);
         } catch (RuntimeException | Error e) {
@@ -138,6 +141,11 @@ public final class Survivor implements AutoCloseable {
             server.stateMachine().install(appliedIndex);
         }
         RaftStorage.bootstrap(server.disk(), server.identity(), start);
+        // Servers with data draw no nonces. This differs from the hash that a later bootstrap of empty servers would
+        // have.
+        try (var created = RaftStorage.open(server.disk(), server.identity(), WITHOUT_PREALLOCATION)) {
+            created.participants().addNonces(Map.of(Participants.INITIAL_VOTERS, 0L));
+        }
     }
 
     private static void transfer(Snapshot snapshot, StateMachine<?> target) {

@@ -20,6 +20,9 @@ import java.util.TreeSet;
  */
 @Internal
 public final class Participants {
+    /** The key among the {@link #nonces} that stands for the initial voters as a whole. No server has this id. */
+    public static final long INITIAL_VOTERS = 0;
+
     static final String NAME = "participants";
 
     private static final FileFormat FORMAT = new FileFormat(0x7261_6674_6b76_2d70L, 1); // "raftkv-p"
@@ -81,15 +84,27 @@ public final class Participants {
 
     /** Adds the nonces of members that have none yet; durable on return. */
     public void addNonces(Map<Long, Long> more) {
+        var all = noncesWith(more);
+        if (all.size() > nonces.size()) {
+            replace(ids, all);
+        }
+    }
+
+    /** Adds this server and its nonces, if any, in one write; durable on return. */
+    public void addSelf(Map<Long, Long> own) {
+        var more = new TreeSet<>(ids);
+        more.add(identity.serverId());
+        replace(more, noncesWith(own));
+    }
+
+    private Map<Long, Long> noncesWith(Map<Long, Long> more) {
         var all = new TreeMap<>(nonces);
         more.forEach((server, nonce) -> {
             if (all.size() < MAX_NONCES) {
                 all.putIfAbsent(server, nonce);
             }
         });
-        if (all.size() > nonces.size()) {
-            replace(ids, all);
-        }
+        return all;
     }
 
     /** Whether {@code server} has taken part in the cluster. */

@@ -66,13 +66,14 @@ public interface Transport extends AutoCloseable {
 
         /**
          * The random numbers that initial members drew when they bootstrapped the cluster, by their ids, as far as this server
-         * knows them. A transport tells them to each peer, and refuses a peer whose nonces {@linkplain #conflict conflict}.
+         * knows them; and under 0, a hash of the initial voters. A transport tells them to each peer, and refuses a peer whose
+         * nonces {@linkplain #conflict conflict}.
          */
         default Map<Long, Long> nonces() {
             return Map.of();
         }
 
-        /** A peer has told its {@link #nonces}, when it connected or accepted a connection, and they do not conflict. */
+        /** A peer has told its {@link #nonces}, when it connected or accepted a connection. */
         default void hearNonces(Map<Long, Long> nonces) {}
 
         /** Whether a member has two different {@link #nonces}, which proves that there were two bootstraps under the same ids. */

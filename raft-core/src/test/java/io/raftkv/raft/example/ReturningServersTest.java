@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to a program that embeds the library when a server returns without its data, or at another address. */
 @Tag("slow")
@@ -202,10 +204,17 @@ class ReturningServersTest {
         }
     }
 
-    @Test
-    void serverWithDataDoesNotMergeWithAMajorityThatHasBootstrappedAgain() {
-        cluster.keySet().forEach(id -> start(id, "n" + id, cluster));
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void serverWithDataDoesNotMergeWithAMajorityThatHasBootstrappedAgain(long initialVoters) {
+        var first = cluster.headMap(initialVoters + 1);
+        first.keySet().forEach(id -> start(id, "n" + id, first));
         add(1, 5);
+        for (long id : cluster.tailMap(initialVoters + 1).keySet()) {
+            start(id, "n" + id, new TreeMap<>());
+            change(members -> members.contains(id), new Step.Join(id, cluster.get(id)));
+            await().until(() -> running.get(1L).status().configuration().isVoter(id));
+        }
         cluster.keySet().forEach(this::awaitParticipation);
         long lastIndex = running.get(1L).status().lastLogIndex();
         List.of(1L, 2L, 3L).forEach(this::close);

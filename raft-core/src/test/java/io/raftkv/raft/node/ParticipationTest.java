@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When server 1, which has no data, may take part in its cluster. */
 class ParticipationTest {
@@ -174,15 +175,15 @@ class ParticipationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 1", "false, 0"})
-    void onlyServerThatBootstrapsDrawsANonce(boolean othersAreEmpty, int nonces) {
+    @ValueSource(booleans = {true, false})
+    void onlyServerThatBootstrapsDrawsANonce(boolean othersAreEmpty) {
         var participation = participation(configuration(3));
         participation.start(message -> {}, part -> {});
         participation.accepted(2, othersAreEmpty);
         participation.accepted(3, othersAreEmpty);
 
         assertThat(participation.hasBegun()).isTrue();
-        assertThat(participation.nonces()).hasSize(nonces);
+        assertThat(participation.nonces().containsKey(1L)).isEqualTo(othersAreEmpty);
     }
 
     @Test
@@ -193,7 +194,8 @@ class ParticipationTest {
         participation.accepted(2, false);
 
         participation.hearNonces(Map.of(2L, 20L));
-        participation.hearNonces(Map.of(2L, 21L, 3L, 30L));
+        participation.hearNonces(Map.of(2L, 21L, 4L, 40L));
+        participation.hearNonces(Map.of(2L, 20L, 3L, 30L));
         participation.remember(3, () -> {});
         participation.observe(new ConfigurationEntry(5, configuration(2)), 5);
         storage.close();

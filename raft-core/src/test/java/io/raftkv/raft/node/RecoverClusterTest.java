@@ -9,6 +9,7 @@ import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.NioDisk;
+import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.storage.StorageOptions;
 import java.io.DataInput;
@@ -97,8 +98,29 @@ class RecoverClusterTest {
         assertThatThrownBy(this::recover).hasMessageContaining("is not empty");
     }
 
-    /** Each entry is a command and its term. */
+    @Test
+    void survivorsOfTwoBootstrapsAreRefused() {
+        survive(Map.of(1L, 10L), 0, "a1");
+        survive(Map.of(1L, 11L), 0, "x1", "y1");
+
+        assertThatThrownBy(this::recover).hasMessageContaining("two bootstraps");
+    }
+
+    @Test
+    void recoveredClusterCanBeToldFromALaterBootstrap() throws IOException {
+        survive(0, "a1", "b1");
+        recover();
+
+        assertThat(Participants.noncesOn(NioDisk.open(directory.resolve("new")), new Identity(2, 7)))
+                .containsKey(Participants.INITIAL_VOTERS);
+    }
+
     private void survive(int applied, String... log) {
+        survive(Map.of(), applied, log);
+    }
+
+    /** Each entry is a command and its term. */
+    private void survive(Map<Long, Long> nonces, int applied, String... log) {
         var identity = new Identity(1, survivors.size() + 1);
         var disk = NioDisk.open(directory.resolve("s" + identity.serverId()));
         var entries = IntStream.range(0, log.length)
@@ -110,6 +132,7 @@ class RecoverClusterTest {
         try (var storage = RaftStorage.open(disk, identity, StorageOptions.DEFAULTS)) {
             storage.write(List.of(new Effects.Write.TermAndVote(9, 0), new Effects.Write.Append(entries)));
             storage.sync();
+            storage.participants().addNonces(nonces);
         }
         var stateMachine = new InMemoryStateMachine<>(disk, new Text());
         stateMachine.apply(entries.subList(0, applied));
