@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.nemesis;
 
+import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.Target;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,9 @@ public record Schedule(List<Step> steps) {
 
     /** The prefix of a client's name, before its number. */
     private static final String CLIENT = "C";
+
+    /** Less than the time that servers have to recover after a run. */
+    private static final Duration LONGEST_AFTERMATH = Duration.ofSeconds(20);
 
     /** Copies the list. */
     public Schedule {
@@ -79,6 +83,12 @@ public record Schedule(List<Step> steps) {
             if (step.at().compareTo(length) > 0) {
                 throw new IllegalArgumentException(
                         "step '" + step + "' comes after the end of the run, which takes " + length.toMillis() + "ms");
+            }
+            if (step.fault() instanceof Fault.Defragment(var target, var lasts)
+                    && step.at().plus(lasts).compareTo(length.plus(LONGEST_AFTERMATH)) > 0) {
+                throw new IllegalArgumentException(
+                        "step '" + step + "' cannot be healed, so it must be over " + LONGEST_AFTERMATH.toSeconds()
+                                + " s after the end of the run, which takes " + length.toMillis() + "ms");
             }
             requireToNameOnly(servers, names(Target.PREFIX, step.serversNamed().stream()), step);
             requireToNameOnly(askers, names(CLIENT, step.clientsNamed().stream()), step);

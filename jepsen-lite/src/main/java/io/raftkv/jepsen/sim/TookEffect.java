@@ -1,10 +1,13 @@
 package io.raftkv.jepsen.sim;
 
+import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Target;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Finds out whether a fault takes effect. Most faults do if they hit a server, and some only if a later event triggers
@@ -26,6 +29,10 @@ final class TookEffect {
                 long before = cluster.refusedStarts();
                 yield () -> cluster.refusedStarts() > before;
             }
+            case Fault.Members change -> {
+                var before = members(cluster);
+                yield () -> before.isPresent() && !members(cluster).equals(before);
+            }
             default -> {
                 boolean finds = hitsAnyServer(cluster, fault);
                 yield () -> finds;
@@ -41,6 +48,14 @@ final class TookEffect {
                 || fault instanceof Fault.Partition
                 || fault instanceof Fault.TransferLeadership;
         return needsVictim && !hitsAnyServer(cluster, fault);
+    }
+
+    /** As a leader knows them, or else any running server. */
+    private static Optional<Configuration> members(SimulatedCluster<?> cluster) {
+        return Stream.concat(cluster.leaders().stream(), cluster.ids().stream())
+                .filter(cluster::isRunning)
+                .findFirst()
+                .map(id -> cluster.node(id).status().configuration());
     }
 
     private static long tornWrites(SimulatedCluster<?> cluster, List<Long> servers) {
@@ -68,12 +83,12 @@ final class TookEffect {
             case Fault.DiskLie(var target) -> hits(cluster, target);
             case Fault.DiskCorrupt(var target, var path) -> hits(cluster, target);
             case Fault.TransferLeadership transfer -> !cluster.leaders().isEmpty();
-            case Fault.Members change -> cluster.ids().stream().anyMatch(cluster::isRunning);
+            case Fault.Members change -> members(cluster).isPresent();
             case Fault.Partition(var kind, var order) ->
                 !kind.cut(cluster, order).isEmpty();
             case Fault.Flapping(var every, var kind, var order) ->
                 !kind.cut(cluster, order).isEmpty();
-            case Fault.Links links -> true;
+            case Fault.Links links -> cluster.ids().size() > 1;
             case Fault.OneLink link -> true;
             case Fault.Restart restart -> false;
             case Fault.Resume resume -> false;

@@ -36,6 +36,7 @@ class ScheduleFileTest extends CommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            2000ms slow start defragment S1 600000ms       | cannot be healed
             2000ms kill start kill S9                      | names S9, but there is only S1, S2, S3
             2000ms partition start partition-one S1 S4     | names S4, but there is only S1, S2, S3
             2000ms transfer start transfer-leader S4       | names S4, but there is only S1, S2, S3
@@ -120,7 +121,10 @@ class ScheduleFileTest extends CommandTest {
                 "link S1 S2 delay 0.1ms 0.5ms loss 0 duplicates 0 bytes/s any",
                 "link S2 S2 delay 0ms 0ms loss 100 duplicates 0 bytes/s any",
                 "client-links all both delay 0ms loss 0",
-                "overload 0"
+                "overload 0",
+                "defragment S1 0ms",
+                "membership promote S1",
+                "membership forced remove S1 remove S2 remove S3"
             })
     void aFaultThatChangesNothingHasTestedNothing(String fault) throws IOException {
         assertThat(run("run", "--time=3s", "--schedule=" + file("faults", "1000ms mild start " + fault)))
