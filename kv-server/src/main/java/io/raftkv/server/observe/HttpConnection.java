@@ -8,6 +8,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
@@ -38,17 +39,25 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     /** How long a client may take to send its request, and to close the connection afterwards. */
     public static final int READ_TIMEOUT_SECONDS = 30;
 
+    private static final int MAX_HEADER_BYTES = 16 << 10;
+
     private final HttpEndpoints endpoints;
 
     private HttpConnection(HttpEndpoints endpoints) {
         this.endpoints = endpoints;
     }
 
+    /** A codec for HTTP/1.1 that accepts headers as large as HTTP/2 does. */
+    public static HttpServerCodec codec() {
+        return new HttpServerCodec(
+                new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADER_BYTES).setMaxInitialLineLength(MAX_HEADER_BYTES));
+    }
+
     /** Adds handlers for HTTP/1.1 at the end of {@code pipeline}. */
     public static void addTo(ChannelPipeline pipeline, HttpEndpoints endpoints) {
         pipeline.addLast(
                 new ReadTimeoutHandler(READ_TIMEOUT_SECONDS),
-                new HttpServerCodec(),
+                codec(),
                 new HttpObjectAggregator(MAX_BODY_BYTES),
                 new HttpConnection(endpoints));
     }
@@ -99,7 +108,9 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
 
     /** The response to a request that cannot be parsed. */
     public static FullHttpResponse malformed() {
-        return responseOf(HttpAnswer.text(HttpResponseStatus.BAD_REQUEST.code(), "400: not HTTP/1.1"));
+        return responseOf(HttpAnswer.text(
+                HttpResponseStatus.BAD_REQUEST.code(),
+                "400: not HTTP/1.1, or its headers have more than " + (MAX_HEADER_BYTES >> 10) + " KiB"));
     }
 
     private static FullHttpResponse responseOf(HttpAnswer answer) {

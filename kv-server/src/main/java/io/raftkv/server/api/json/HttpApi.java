@@ -9,7 +9,6 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.HttpConversionUtil;
@@ -32,7 +31,7 @@ public record HttpApi(HttpEndpoints pages, @Nullable JsonMethods methods, int ma
     public List<ChannelHandler> http1(MemoryAccount account) {
         return List.of(
                 Http1Requests.readTimeout(HttpConnection.READ_TIMEOUT_SECONDS),
-                new HttpServerCodec(),
+                HttpConnection.codec(),
                 new Http1Requests(this, account));
     }
 

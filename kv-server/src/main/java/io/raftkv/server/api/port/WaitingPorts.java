@@ -12,12 +12,12 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftkv.common.EventLoops;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.Url;
+import io.raftkv.server.observe.HttpConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class WaitingPorts implements AutoCloseable {
                         channel.pipeline()
                                 .addLast(
                                         new ReadTimeoutHandler(READ_TIMEOUT_SECONDS),
-                                        new HttpServerCodec(),
+                                        HttpConnection.codec(),
                                         new Answer());
                     }
                 })

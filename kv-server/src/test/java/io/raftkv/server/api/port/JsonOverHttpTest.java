@@ -38,6 +38,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients without gRPC receive. The expected texts are those of etcd. */
 class JsonOverHttpTest {
@@ -125,6 +127,20 @@ class JsonOverHttpTest {
         int limit = 2 * ClientPortsTest.config(0).limits().maxMessageBytes();
 
         assertFailure(post("/v3/kv/put", " ".repeat(limit + 1)), 413, 8, "the body has more than " + limit + " bytes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15000, 200, Zm9v", "17000, 400, more than 16 KiB"})
+    void headersMayBeAsLargeInHttp1AsInHttp2(int bytes, int status, String text) throws Exception {
+        var request = request("/v3/kv/put")
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("x-forwarded-token", "q".repeat(bytes))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"Zm9v\"}"));
+
+        var response = client.send(request.build(), BodyHandlers.ofString());
+
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.body()).contains(text);
     }
 
     @Test
