@@ -2,10 +2,12 @@ package io.raftkv.server;
 
 import static io.raftkv.server.OperatedCluster.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -67,7 +69,7 @@ class SecondBootstrapIT {
         assertThat(kvutl("diagnose --data-dir=%s --data-dir=%s --data-dir=%s"
                                 .formatted(cluster.data(1), cluster.data(2), cluster.data(3)))
                         .failed())
-                .contains("comes from another bootstrap")
+                .contains("was formed twice", "cannot tell which side")
                 .doesNotContain("start their servers");
     }
 
@@ -78,6 +80,18 @@ class SecondBootstrapIT {
         cluster.startWith(1, "--election-timeout=500", "--feature-gates=InitialCorruptCheck=true");
 
         assertThat(cluster.kvctl(1, "get original --consistency=s").ok()).contains("original");
+    }
+
+    @Test
+    void theSurvivorIsRebuiltFromTheSecondClusterOnlyWithoutItsData() throws IOException {
+        assertThatThrownBy(() -> cluster.startWith(1, "--rebuild-from-peers=" + survivor))
+                .hasMessageContaining("another bootstrap");
+
+        Files.move(cluster.data(1), directory.resolve("moved"));
+        cluster.startWith(1, "--rebuild-from-peers=" + survivor);
+
+        await().untilAsserted(
+                        () -> assertThat(cluster.kvctl(1, "get second").ok()).contains("second"));
     }
 
     @Test

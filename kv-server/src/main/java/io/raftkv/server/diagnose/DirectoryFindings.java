@@ -135,11 +135,14 @@ final class DirectoryFindings {
                     .filter(other -> Introductions.conflict(one.nonces(), other.nonces()))
                     .toList();
             if (!others.isEmpty()) {
+                var own =
+                        cluster.stream().filter(each -> !others.contains(each)).toList();
                 report(
                         Problem.OTHER_CLUSTER,
-                        one.path() + " comes from another bootstrap of the cluster than " + paths(others)
-                                + ": servers that had lost their data have formed it a second time",
-                        "keep those servers stopped, and repeat this command without their directories");
+                        "the cluster was formed twice with the same ids, and the data of the two has nothing in common: "
+                                + paths(own) + " on one side, and " + paths(others) + " on the other",
+                        "this command cannot tell which side is the original, and it may be the smaller one; see"
+                                + " 'A second bootstrap' in kv-server/docs/recovery.md");
                 return false;
             }
         }

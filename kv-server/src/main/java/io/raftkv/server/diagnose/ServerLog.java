@@ -94,7 +94,7 @@ final class ServerLog {
                     Problem.OTHER_CLUSTER,
                     "comes from another bootstrap of cluster ",
                     "met a server of a second cluster with the same ids",
-                    "rebuild no member; see 'A second bootstrap' in kv-server/docs/recovery.md"),
+                    "first find out which side has the original data; see 'A second bootstrap' in kv-server/docs/recovery.md"),
             new Rule(
                     Problem.CERTIFICATE_INVALID,
                     "^the certificate .* (expired on|is not valid before) ",

@@ -4,11 +4,14 @@ import io.raftkv.raft.host.StoppedHost;
 import io.raftkv.raft.storage.FileTrouble;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.Replica;
+import io.raftkv.raft.storage.StorageException;
+import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,6 +97,7 @@ final class Rebuild {
      */
     ClusterIdentity newIdentity() {
         requireNobodyRuns();
+        requireSameBootstrap();
         var data = FormerData.prepare(config, FormerData.Kind.DAMAGED);
         var newcomer = NewcomerQuestion.of(config, claim).inThePlaceOf(damaged).givingUp(replicas());
         var answer = newcomer.ask(peers::replace);
@@ -154,5 +158,30 @@ final class Rebuild {
                     "another server is running at " + config.ownEntry().peerUrl()
                             + ", the peer URL of this one; stop it before rebuilding this member");
         }
+    }
+
+    /** The peers may have lost their data and formed the cluster again. Then this directory can be the only copy. */
+    private void requireSameBootstrap() {
+        long cluster;
+        Map<Long, Long> nonces;
+        try {
+            var written = file.read();
+            if (written == null) {
+                return;
+            }
+            cluster = written.identity().clusterId();
+            nonces = StoredIdentity.nonces(config.dataDir(), written.identity());
+        } catch (StartRefusedException | StorageException | IOException damage) {
+            return; // that is what the rebuild is for
+        }
+        peers.survey(ClusterDiscovery.others(config)).forEach((url, answer) -> {
+            if (answer.getClusterId() == cluster && Introductions.conflict(nonces, answer.getNoncesMap())) {
+                throw new StartRefusedException("--rebuild-from-peers: " + url
+                        + " comes from another bootstrap of cluster "
+                        + Long.toHexString(answer.getClusterId()) + ", and has none of the data in " + config.dataDir()
+                        + ". Nothing has changed. If that data is not the original, move the directory away and start again; see"
+                        + " 'A second bootstrap' in kv-server/docs/recovery.md");
+            }
+        });
     }
 }

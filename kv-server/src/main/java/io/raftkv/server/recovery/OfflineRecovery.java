@@ -171,9 +171,10 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
         var nonces = members.getLast().nonces();
         for (int earlier = 0; earlier < members.size() - 1; earlier++) {
             if (Introductions.conflict(nonces, members.get(earlier).nonces())) {
-                throw new BackupException(survivors.get(earlier) + " and " + directory
-                        + " come from two bootstraps of cluster " + owner.hexClusterId()
-                        + "; leave out the servers that had lost their data and formed it again");
+                throw new BackupException(
+                        survivors.get(earlier) + " and " + directory
+                                + " come from two bootstraps of cluster " + owner.hexClusterId()
+                                + "; name only those with the original data, see 'A second bootstrap' in kv-server/docs/recovery.md");
             }
         }
     }

@@ -109,8 +109,8 @@ record Handshake(GrpcTransportConfig config, String remote, String local) {
     /** The refusal for a sender whose nonces conflict with those of this server. */
     Refusal otherBootstrap() {
         String text = " comes from another bootstrap of cluster " + hex(config.clusterId())
-                + ": servers that had lost their data, or were restored again, have formed it a second time. Stop those, and recover the cluster"
-                + " from the servers with the original data";
+                + ", and has other data: servers that had lost theirs, or were restored again, have formed it a second time."
+                + " Find out which side has the original data, and stop the other";
         return new Refusal("other_bootstrap", "peer " + remote + text, "peer " + local + text);
     }
 

@@ -37,9 +37,6 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             nobodyAnswers();
             return;
         }
-        if (hasTwoBootstraps()) {
-            return; // each member then seems to be down, behind or cut off
-        }
         var missing = facts.members().stream()
                 .filter(member -> facts.servers().stream().noneMatch(server -> server.id() == member.id()))
                 .toList();
@@ -60,19 +57,20 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
         checkLeaderChanges();
     }
 
-    private boolean hasTwoBootstraps() {
-        var refusing = facts.servers().stream()
-                .filter(server ->
-                        server.recent().where("reason", "other_bootstrap").value(REFUSED_STREAMS) > 0)
-                .toList();
-        if (!refusing.isEmpty()) {
+    /** Reports a second bootstrap of the cluster, and returns whether there is one. */
+    boolean checkBootstraps() {
+        boolean areTwo = facts.servers().stream()
+                .anyMatch(server ->
+                        server.recent().where("reason", "other_bootstrap").value(REFUSED_STREAMS) > 0);
+        if (areTwo) {
             report(
                     Problem.OTHER_CLUSTER,
-                    "there are two clusters with the same ids, because servers that had lost their data have formed it a second time."
-                            + " These members refuse servers of the other one: " + facts.names(refusing),
-                    "stop the servers that had lost their data, and rebuild no member; see 'A second bootstrap' in kv-server/docs/recovery.md");
+                    "there are two clusters with the same ids and different data, whose servers refuse each other: servers that"
+                            + " had lost their data, or were restored again, have formed the cluster a second time",
+                    "before you change anything, find out which side has the original data; it may be the smaller one. See"
+                            + " 'A second bootstrap' in kv-server/docs/recovery.md");
         }
-        return !refusing.isEmpty();
+        return areTwo;
     }
 
     private void nobodyAnswers() {

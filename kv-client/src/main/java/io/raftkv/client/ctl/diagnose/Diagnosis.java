@@ -18,7 +18,12 @@ public final class Diagnosis {
      */
     public List<Finding> findings(long maxClientRate) {
         var findings = new ArrayList<Finding>();
-        new Availability(facts, findings::add).check();
+        var availability = new Availability(facts, findings::add);
+        if (availability.checkBootstraps()) {
+            return findings; // members would seem to be down, behind or damaged, and the remedies for that could lose
+            // data
+        }
+        availability.check();
         new KeyspaceHealth(facts, findings::add).check();
         new Certificates(facts, findings::add).check();
         new Differences(facts, findings::add).check();
