@@ -109,7 +109,6 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
             case Fault.ClockStrobe strobe -> strobe.by().isZero();
             case Fault.ClockDrift drift -> drift.partsPerMillion() == 0;
             case Fault.DiskSlow slow -> slow.perForce().isZero();
-            case Fault.Defragment defragment -> defragment.lasts().isZero();
             case Fault.Links(var conditions) -> areGood(conditions);
             case Fault.OneLink(var link, var conditions) -> link.from() == link.to() || areGood(conditions);
             case Fault.ClientLinks links -> links.delay().isZero() && links.lossPercent() == 0;

@@ -130,7 +130,7 @@ final class ServiceFaults {
                 .filter(cluster::isRunning)
                 .map(server -> servers.defragment(server, lasts))
                 .toList();
-        return () -> each.stream().anyMatch(BooleanSupplier::getAsBoolean);
+        return () -> lasts.isPositive() && each.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
     private static BooleanSupplier noEffect() {

@@ -67,6 +67,8 @@ public final class SimulatedRun<A extends Invocation> {
     /** For each start of a fault, whether it took effect. */
     private final Map<String, List<BooleanSupplier>> strikes = new HashMap<>();
 
+    private final TookEffect effects = new TookEffect();
+
     private Schedule asked = Schedule.NONE;
     private long clientsEnd = Long.MAX_VALUE;
     private boolean isRecovering;
@@ -227,7 +229,7 @@ public final class SimulatedRun<A extends Invocation> {
     }
 
     private void carryOut(Step step) {
-        BooleanSupplier tookEffect = TookEffect.on(cluster(), step.fault());
+        BooleanSupplier tookEffect = effects.on(cluster(), step.fault());
         injector.inject(step.fault());
         restoreLinkFaults(step.fault());
         if (step.fault() instanceof Fault.OfService fault) {

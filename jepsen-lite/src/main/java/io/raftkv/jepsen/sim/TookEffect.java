@@ -4,6 +4,7 @@ import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.sim.Fault;
 import io.raftkv.raft.sim.SimulatedCluster;
 import io.raftkv.raft.sim.Target;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -15,10 +16,11 @@ import java.util.stream.Stream;
  */
 final class TookEffect {
 
-    private TookEffect() {}
+    /** The members before each change of them, or rebuild, that has been injected. */
+    private final List<Optional<Configuration>> membersBefore = new ArrayList<>();
 
     /** Must be called before the fault is injected. The result can be asked at any time afterwards. */
-    static BooleanSupplier on(SimulatedCluster<?> cluster, Fault fault) {
+    BooleanSupplier on(SimulatedCluster<?> cluster, Fault fault) {
         return switch (fault) {
             case Fault.TornWrite(var target) -> {
                 List<Long> hit = target.in(cluster);
@@ -31,7 +33,16 @@ final class TookEffect {
             }
             case Fault.Members change -> {
                 var before = members(cluster);
-                yield () -> before.isPresent() && !members(cluster).equals(before);
+                membersBefore.add(before);
+                int next = membersBefore.size();
+                yield () -> {
+                    var after = next < membersBefore.size() ? membersBefore.get(next) : members(cluster);
+                    return before.isPresent() && after.isPresent() && !after.equals(before);
+                };
+            }
+            case Fault.Rebuild rebuild -> {
+                membersBefore.add(members(cluster));
+                yield () -> false;
             }
             default -> {
                 boolean finds = hitsAnyServer(cluster, fault);

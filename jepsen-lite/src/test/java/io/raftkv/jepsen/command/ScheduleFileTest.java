@@ -138,4 +138,16 @@ class ScheduleFileTest extends CommandTest {
 
         assertThat(run("run", "--time=3s", "--schedule=" + faults)).isZero();
     }
+
+    @Test
+    void eachChangeOfMembersCountsByItself() throws IOException {
+        Path faults = file("faults", """
+                1000ms refused start membership remove S1 remove S2 remove S3
+                2000ms grow start membership join S4
+                5000ms grow end membership remove S4
+                """);
+
+        assertThat(run("run", "--time=8s", "--schedule=" + faults)).isEqualTo(2);
+        assertThat(text(out)).containsPattern("these faults never took effect: refused\\R");
+    }
 }

@@ -50,7 +50,8 @@ class SimulatedWorldTest {
             }
             for (int seed = 1; seed <= Math.max(1, SEEDS); seed++) {
                 var usual = TestSpec.of(workload.name(), nemesis, seed);
-                var spec = SEEDS == 0 ? usual.time(SHORT) : usual;
+                // Many changes of members are refused, so a short run may have none.
+                var spec = SEEDS == 0 && !nemesis.equals("membership") ? usual.time(SHORT) : usual;
                 String commandLine = spec.commandLine("sim");
                 TestResult result = SimulatedWorld.run(spec);
                 assertThat(result.findings())
