@@ -179,7 +179,7 @@ final class Rebuild {
                 throw new StartRefusedException("--rebuild-from-peers: " + url
                         + " comes from another bootstrap of cluster "
                         + Long.toHexString(answer.getClusterId()) + ", and has none of the data in " + config.dataDir()
-                        + ". Nothing has changed. If that data is not the original, move the directory away and start again; see"
+                        + ". Nothing has changed. If that data is not the original, move it away and start again; see"
                         + " 'A second bootstrap' in kv-server/docs/recovery.md");
             }
         });

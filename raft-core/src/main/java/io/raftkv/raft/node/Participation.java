@@ -313,7 +313,9 @@ final class Participation implements Transport.Introductions {
                 return;
             }
             isDecided = true;
-            bootstraps = configuration.voters().contains(self) && majorityHasEmptyLog();
+            // Beside a voter with entries, this server is late or was added, and the cluster exists already.
+            var voters = configuration.voters();
+            bootstraps = voters.contains(self) && majorityHasEmptyLog() && count(voters, Answer.NEW_HERE) == 0;
         }
         writer.accept(new LogWriter.Job.NoteParticipants(list -> {
             list.addSelf(bootstraps ? drawNonces() : Map.of());

@@ -50,7 +50,7 @@ public final class RecoverCluster {
                 .anyMatch(one -> survivors.stream()
                         .anyMatch(other -> Transport.Introductions.conflict(one.nonces(), other.nonces())))) {
             throw new IllegalArgumentException(
-                    "the survivors come from two bootstraps of the cluster; leave out those that had lost their data");
+                    "the survivors come from two bootstraps of the cluster; pass only those with the original data");
         }
         var best = best(survivors);
         best.applyAll(index -> {});

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** When server 1, which has no data, may take part in its cluster. */
 class ParticipationTest {
@@ -175,15 +174,15 @@ class ParticipationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void onlyServerThatBootstrapsDrawsANonce(boolean othersAreEmpty) {
+    @CsvSource({"true, true, true", "true, false, false", "false, false, false"})
+    void serverDrawsANonceOnlyIfNoVoterHasEntries(boolean secondIsEmpty, boolean thirdIsEmpty, boolean draws) {
         var participation = participation(configuration(3));
         participation.start(message -> {}, part -> {});
-        participation.accepted(2, othersAreEmpty);
-        participation.accepted(3, othersAreEmpty);
+        participation.accepted(2, secondIsEmpty);
+        participation.accepted(3, thirdIsEmpty);
 
         assertThat(participation.hasBegun()).isTrue();
-        assertThat(participation.nonces().containsKey(1L)).isEqualTo(othersAreEmpty);
+        assertThat(participation.nonces().containsKey(1L)).isEqualTo(draws);
     }
 
     @Test

@@ -19,14 +19,16 @@ public final class Diagnosis {
     public List<Finding> findings(long maxClientRate) {
         var findings = new ArrayList<Finding>();
         var availability = new Availability(facts, findings::add);
+        // With two bootstraps, members seem to be down, behind or damaged, and the remedies for that could lose data.
         if (availability.checkBootstraps()) {
-            return findings; // members would seem to be down, behind or damaged, and the remedies for that could lose
-            // data
+            findings.add(new Finding(
+                    Problem.NOT_CHECKED, "not checked: the members, their keyspaces and their differences", ""));
+        } else {
+            availability.check();
+            new KeyspaceHealth(facts, findings::add).check();
+            new Differences(facts, findings::add).check();
         }
-        availability.check();
-        new KeyspaceHealth(facts, findings::add).check();
         new Certificates(facts, findings::add).check();
-        new Differences(facts, findings::add).check();
         new Resources(facts, findings::add).check();
         new ClientLoad(facts, maxClientRate, findings::add).check();
         facts.notChecked().forEach(what -> findings.add(new Finding(Problem.NOT_CHECKED, "not checked: " + what, "")));
