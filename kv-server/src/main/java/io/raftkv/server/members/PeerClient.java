@@ -210,6 +210,11 @@ public final class PeerClient {
         return new PeerProbe(connect(url));
     }
 
+    /** Asks a server for the list of members, and waits as long as for the answer to a newcomer. */
+    MembersAnswer members(Url url) throws NoAnswerException {
+        return ask(url, PeerDiscoveryGrpc.getMembersMethod(), MembersRequest.getDefaultInstance(), NEWCOMER_PATIENCE);
+    }
+
     /** Asks a server which member the newcomer is. */
     NewcomerAnswer join(Url url, NewcomerRequest newcomer) throws NoAnswerException {
         return ask(url, PeerDiscoveryGrpc.getJoinMethod(), newcomer, NEWCOMER_PATIENCE);

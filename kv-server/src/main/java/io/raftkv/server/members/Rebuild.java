@@ -8,6 +8,7 @@ import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport.Introductions;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.config.Url;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -97,10 +98,12 @@ final class Rebuild {
      */
     ClusterIdentity newIdentity() {
         requireNobodyRuns();
-        requireSameBootstrap();
         var data = FormerData.prepare(config, FormerData.Kind.DAMAGED);
         var newcomer = NewcomerQuestion.of(config, claim).inThePlaceOf(damaged).givingUp(replicas());
-        var answer = newcomer.ask(peers::replace);
+        var answer = newcomer.ask((url, request) -> {
+            requireSameBootstrap(url);
+            return peers.replace(url, request);
+        });
         return switch (answer.getOutcome()) {
             case ENLISTED -> {
                 var identity = newcomer.identity(answer);
@@ -160,8 +163,12 @@ final class Rebuild {
         }
     }
 
-    /** The peers may have lost their data and formed the cluster again. Then this directory can be the only copy. */
-    private void requireSameBootstrap() {
+    /**
+     * The peers may have lost their data and formed the cluster again. Then this directory can be the only copy.
+     *
+     * @throws PeerClient.NoAnswerException if the peer does not say where it comes from, so that it is not asked further
+     */
+    private void requireSameBootstrap(Url url) throws PeerClient.NoAnswerException {
         long cluster;
         Map<Long, Long> nonces;
         try {
@@ -174,14 +181,13 @@ final class Rebuild {
         } catch (StartRefusedException | StorageException | IOException damage) {
             return; // that is what the rebuild is for
         }
-        peers.survey(ClusterDiscovery.others(config)).forEach((url, answer) -> {
-            if (answer.getClusterId() == cluster && Introductions.conflict(nonces, answer.getNoncesMap())) {
-                throw new StartRefusedException("--rebuild-from-peers: " + url
-                        + " comes from another bootstrap of cluster "
-                        + Long.toHexString(answer.getClusterId()) + ", and has none of the data in " + config.dataDir()
-                        + ". Nothing has changed. If that data is not the original, move it away and start again; see"
-                        + " 'A second bootstrap' in kv-server/docs/recovery.md");
-            }
-        });
+        var answer = peers.members(url);
+        if (answer.getClusterId() == cluster && Introductions.conflict(nonces, answer.getNoncesMap())) {
+            throw new StartRefusedException("--rebuild-from-peers: " + url
+                    + " comes from another bootstrap of cluster "
+                    + Long.toHexString(answer.getClusterId()) + ", and has none of the data in " + config.dataDir()
+                    + ". Nothing has changed. If that data is not the original, move it away and start again; see"
+                    + " 'A second bootstrap' in kv-server/docs/recovery.md");
+        }
     }
 }
