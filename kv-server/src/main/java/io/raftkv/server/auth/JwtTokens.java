@@ -190,9 +190,14 @@ final class JwtTokens implements Tokens {
         if (algorithm.equals(JWSAlgorithm.EdDSA)) {
             return new Ed25519.Verifier((EdECPublicKey) key);
         }
-        return JWSAlgorithm.Family.RSA.contains(algorithm)
-                ? new RSASSAVerifier((RSAPublicKey) key)
-                : new ECDSAVerifier((ECPublicKey) key);
+        if (JWSAlgorithm.Family.RSA.contains(algorithm)) {
+            return new RSASSAVerifier((RSAPublicKey) key);
+        }
+        var elliptic = new ECDSAVerifier((ECPublicKey) key);
+        if (!elliptic.supportedECDSAAlgorithm().equals(algorithm)) {
+            throw new IllegalArgumentException("their curve is the one for " + elliptic.supportedECDSAAlgorithm());
+        }
+        return elliptic;
     }
 
     private JWSSigner signer(PrivateKey key) throws JOSEException {

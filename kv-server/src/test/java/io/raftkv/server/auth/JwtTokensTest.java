@@ -238,6 +238,8 @@ class JwtTokensTest {
         isRefused(() -> tokens("HS256", null, Files.writeString(directory.resolve("empty"), "")), "is empty");
         var curve = write("curve", "PRIVATE KEY", pair("EC", 384).getPrivate().getEncoded());
         isRefused(() -> tokens("ES256", null, curve), "cannot be used");
+        var longer = write("longer", "PUBLIC KEY", pair("EC", 521).getPublic().getEncoded());
+        isRefused(() -> tokens("ES256", longer, null), "for ES512");
         isRefused(() -> tokens("RS1", publicKey, privateKey), "sign-method 'RS1' is not one of");
         isRefused(() -> tokens("RS256", directory.resolve("absent"), null), "absent");
     }
