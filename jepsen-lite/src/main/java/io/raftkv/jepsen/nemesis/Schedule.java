@@ -30,8 +30,8 @@ public record Schedule(List<Step> steps) {
     /** The prefix of a client's name, before its number. */
     private static final String CLIENT = "C";
 
-    /** Less than the time that servers have to recover after a run. */
-    private static final Duration LONGEST_AFTERMATH = Duration.ofSeconds(20);
+    /** The simulation has to wait for its end. */
+    private static final Duration LONGEST_DEFRAGMENTATION = Duration.ofHours(1);
 
     /** Copies the list. */
     public Schedule {
@@ -85,10 +85,9 @@ public record Schedule(List<Step> steps) {
                         "step '" + step + "' comes after the end of the run, which takes " + length.toMillis() + "ms");
             }
             if (step.fault() instanceof Fault.Defragment(var target, var lasts)
-                    && step.at().plus(lasts).compareTo(length.plus(LONGEST_AFTERMATH)) > 0) {
-                throw new IllegalArgumentException(
-                        "step '" + step + "' cannot be healed, so it must be over " + LONGEST_AFTERMATH.toSeconds()
-                                + " s after the end of the run, which takes " + length.toMillis() + "ms");
+                    && lasts.compareTo(LONGEST_DEFRAGMENTATION) > 0) {
+                throw new IllegalArgumentException("step '" + step + "' cannot be healed, so it may last at most "
+                        + LONGEST_DEFRAGMENTATION.toMillis() + "ms");
             }
             requireToNameOnly(servers, names(Target.PREFIX, step.serversNamed().stream()), step);
             requireToNameOnly(askers, names(CLIENT, step.clientsNamed().stream()), step);
@@ -142,13 +141,6 @@ public record Schedule(List<Step> steps) {
                 .skip(steps.indexOf(step) + 1L)
                 .anyMatch(later ->
                         later.nemesis().equals(step.nemesis()) && later.at().compareTo(time) <= 0);
-    }
-
-    /** Whether a nemesis starts any fault that can change something. A jump of a clock by 0 ms, for example, cannot. */
-    public boolean canHaveEffect(String nemesis) {
-        return steps.stream()
-                .anyMatch(step ->
-                        step.nemesis().equals(nemesis) && step.phase() == Step.Phase.START && !step.changesNothing());
     }
 
     /** The nemeses all of whose faults need time to have an effect, but get none in a run of this length. */

@@ -102,8 +102,12 @@ public record Step(Duration at, Moment moment, String nemesis, Phase phase, Faul
                 || fault instanceof Fault.DiskSlow;
     }
 
-    /** Whether the fault has the size 0, so that it changes nothing even if it hits a server. */
-    boolean changesNothing() {
+    /** Whether the nemesis counts as tested if this step hits a server. It must be a start, and not of size 0. */
+    public boolean canStrike() {
+        return phase == Phase.START && !changesNothing();
+    }
+
+    private boolean changesNothing() {
         return switch (fault) {
             case Fault.ClockJump jump -> jump.by().isZero();
             case Fault.ClockStrobe strobe -> strobe.by().isZero();

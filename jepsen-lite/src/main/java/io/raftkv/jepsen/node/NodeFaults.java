@@ -116,8 +116,8 @@ final class NodeFaults implements Cluster {
     private void carryOut(Step step) {
         String nemesis = step.nemesis();
         switch (step.fault()) {
-            case Fault.Kill(var target) -> strike(nemesis, target, Node::kill, "killed", MessageRow.Change.STOPS);
-            case Fault.Pause(var target) -> strike(nemesis, target, Node::pause, "paused", MessageRow.Change.NONE);
+            case Fault.Kill(var target) -> strike(step, target, Node::kill, "killed", MessageRow.Change.STOPS);
+            case Fault.Pause(var target) -> strike(step, target, Node::pause, "paused", MessageRow.Change.NONE);
             case Fault.Restart(var target) -> restart(select(target));
             case Fault.Resume(var target) -> {
                 note(0, step.fault().text(), MessageRow.Change.NONE);
@@ -130,7 +130,8 @@ final class NodeFaults implements Cluster {
             default -> {
                 note(0, nemesis + " begins", MessageRow.Change.NONE);
                 boolean isCut = step.fault() instanceof Fault.Partition || step.fault() instanceof Fault.Flapping;
-                if (!isCut || !active.cuts().getLast().links().isEmpty()) {
+                if (step.canStrike()
+                        && (!isCut || !active.cuts().getLast().links().isEmpty())) {
                     struck.add(nemesis);
                 }
             }
@@ -141,12 +142,14 @@ final class NodeFaults implements Cluster {
         return target.in(this).stream().map(id -> nodes.get(id.intValue() - 1)).toList();
     }
 
-    private void strike(String nemesis, Target target, Consumer<Node> fault, String what, MessageRow.Change change) {
+    private void strike(Step step, Target target, Consumer<Node> fault, String what, MessageRow.Change change) {
         for (Node node : select(target)) {
             if (node.isRunning()) {
                 note(node.id(), node.name() + " is " + what, change);
                 fault.accept(node);
-                struck.add(nemesis);
+                if (step.canStrike()) {
+                    struck.add(step.nemesis());
+                }
             }
         }
     }

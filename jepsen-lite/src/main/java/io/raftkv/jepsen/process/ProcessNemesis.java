@@ -82,8 +82,9 @@ final class ProcessNemesis {
     /** Carries out a step now. {@code onHit} gets the name of a nemesis whose fault hits something, perhaps later and on any thread. */
     void inject(Step step, Consumer<String> onHit) {
         for (Step due : active.apply(step)) {
-            if (inject(due.fault(), () -> onHit.accept(due.nemesis())) && due.phase() == Step.Phase.START) {
-                onHit.accept(due.nemesis());
+            Runnable hit = due.canStrike() ? () -> onHit.accept(due.nemesis()) : () -> {};
+            if (inject(due.fault(), hit)) {
+                hit.run();
             }
         }
     }

@@ -37,7 +37,7 @@ public final class Examination {
         var missed = schedule.steps().stream()
                 .map(Step::nemesis)
                 .distinct()
-                .filter(name -> !hasStruck.test(name) || !schedule.canHaveEffect(name))
+                .filter(name -> !hasStruck.test(name))
                 .toList();
         if (ok == 0) {
             return new Verdict.Unknown("no operation succeeded, of " + operations.size());

@@ -8,6 +8,7 @@ import io.raftkv.server.state.KvResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,9 @@ final class DefragmentedStateMachine extends ObservedStateMachine<KvResult> {
 
     /** What to start with the next batch; null if nothing. */
     private @Nullable Defragmentation next;
+
+    private final LongSupplier clock;
+    private long busyUntil;
 
     private static final class Defragmentation {
         private final SimulatedDisk disk;
@@ -35,8 +39,9 @@ final class DefragmentedStateMachine extends ObservedStateMachine<KvResult> {
         }
     }
 
-    DefragmentedStateMachine(StateMachine<KvResult> store) {
+    DefragmentedStateMachine(StateMachine<KvResult> store, LongSupplier clock) {
         super(store);
+        this.clock = clock;
     }
 
     /** Starts with the next batch. The result says later whether that has happened. */
@@ -52,12 +57,18 @@ final class DefragmentedStateMachine extends ObservedStateMachine<KvResult> {
         next = null;
     }
 
+    /** The time on the clock, in nanoseconds, at which the latest defragmentation ends. */
+    long busyUntil() {
+        return busyUntil;
+    }
+
     @Override
     protected void beforeApply(List<LogEntry> commands) {
         var begins = next;
         if (begins != null) {
             next = null;
             begins.begin();
+            busyUntil = clock.getAsLong() + begins.lasts.toNanos();
         }
     }
 }

@@ -295,6 +295,11 @@ final class KeyspaceServers implements Servers<Attempt> {
     }
 
     @Override
+    public long healedAt() {
+        return first.healedAt();
+    }
+
+    @Override
     public @Nullable Verdict settle(Predicate<BooleanSupplier> await) {
         var recovery = new KeyspaceRecovery(simulation, this, await);
         Verdict refusal = recovery.run();

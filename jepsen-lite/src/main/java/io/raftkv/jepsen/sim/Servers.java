@@ -75,6 +75,11 @@ interface Servers<A extends Invocation> {
     /** Ends all such faults that are in force. */
     void heal();
 
+    /** The simulation's time at which the faults end that {@link #heal} cannot stop. It may have passed. */
+    default long healedAt() {
+        return 0;
+    }
+
     /**
      * Describes the state of a server. Equal states have equal texts; if the state cannot be described, all texts are
      * the same.

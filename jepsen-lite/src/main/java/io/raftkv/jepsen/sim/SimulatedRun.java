@@ -235,7 +235,7 @@ public final class SimulatedRun<A extends Invocation> {
         if (step.fault() instanceof Fault.OfService fault) {
             tookEffect = injectIntoService(fault);
         }
-        if (step.phase() == Step.Phase.START) {
+        if (step.canStrike()) {
             strikes.computeIfAbsent(step.nemesis(), name -> new ArrayList<>()).add(tookEffect);
         }
     }
@@ -343,6 +343,9 @@ public final class SimulatedRun<A extends Invocation> {
     }
 
     Verdict checkRecovery() {
+        if (servers.healedAt() > simulation.now()) {
+            pass(Duration.ofNanos(servers.healedAt() - simulation.now()));
+        }
         Verdict refusal = recovery.serviceWithoutOne();
         if (refusal != null) {
             return refusal;

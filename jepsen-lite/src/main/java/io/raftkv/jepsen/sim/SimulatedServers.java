@@ -142,7 +142,7 @@ public final class SimulatedServers implements Servers<Attempt> {
         StoredStateWatch.watch(
                 simulation, server, store, () -> isAlive(server, store), () -> unobserved(() -> new MvccStore(memory)));
         var usual = new KvStateMachine(store, randomOf("snapshots of S" + server));
-        var stateMachine = new DefragmentedStateMachine(build.stateMachine(usual, store));
+        var stateMachine = new DefragmentedStateMachine(build.stateMachine(usual, store), simulation::now);
         stateMachines.put(server, stateMachine);
         machines.remove(server);
         simulation.schedule(
@@ -417,6 +417,14 @@ public final class SimulatedServers implements Servers<Attempt> {
         isHealed = true;
         faults.heal();
         stateMachines.values().forEach(DefragmentedStateMachine::heal);
+    }
+
+    @Override
+    public long healedAt() {
+        return stateMachines.values().stream()
+                .mapToLong(DefragmentedStateMachine::busyUntil)
+                .max()
+                .orElse(0);
     }
 
     @Override

@@ -36,7 +36,7 @@ class ScheduleFileTest extends CommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            2000ms slow start defragment S1 600000ms       | cannot be healed
+            2000ms slow start defragment S1 3600001ms      | cannot be healed
             2000ms kill start kill S9                      | names S9, but there is only S1, S2, S3
             2000ms partition start partition-one S1 S4     | names S4, but there is only S1, S2, S3
             2000ms transfer start transfer-leader S4       | names S4, but there is only S1, S2, S3
@@ -149,5 +149,26 @@ class ScheduleFileTest extends CommandTest {
 
         assertThat(run("run", "--time=8s", "--schedule=" + faults)).isEqualTo(2);
         assertThat(text(out)).containsPattern("these faults never took effect: refused\\R");
+    }
+
+    @Test
+    void aFaultOfSizeZeroDoesNotStandInForOneThatMissed() throws IOException {
+        Path faults = file("faults", "1000ms mild start clock-jump S1 0ms\n2000ms mild start membership promote S1");
+
+        assertThat(run("run", "--time=3s", "--schedule=" + faults)).isEqualTo(2);
+        assertThat(text(out)).contains("these faults never took effect: mild");
+    }
+
+    @Test
+    void recoveryIsJudgedAfterADefragmentationThatBeganLate() throws IOException {
+        Path faults = file("faults", """
+                1000ms cut start partition-one S1
+                1500ms slow start defragment S1 75000ms
+                55000ms cut end heal-network
+                """);
+
+        assertThat(run("run", "--time=60s", "--schedule=" + faults))
+                .as(text(out))
+                .isZero();
     }
 }
