@@ -41,9 +41,18 @@ public final class SequentialState<R> implements Commands<R>, Model<SequentialSt
         public String toString() {
             try {
                 return Saved.excerpt(Fields.textOf(Subject.withoutSessions(model.loaded(saved))), 0);
-            } catch (IOException | RuntimeException e) {
+            } catch (RuntimeException e) {
                 return Saved.excerpt(Fields.hex(saved), 0);
             }
+        }
+    }
+
+    /** The state's {@code save} or {@code load} has thrown, so it cannot be the model of a check. */
+    public static final class UncopyableException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private UncopyableException(String method, Exception cause) {
+            super(method + " threw " + Causes.of(cause), cause);
         }
     }
 
@@ -72,11 +81,15 @@ public final class SequentialState<R> implements Commands<R>, Model<SequentialSt
                 "only an InMemoryStateMachine can be its own model; run Commands with a model");
     }
 
-    private State<R> loaded(ByteBuffer saved) throws IOException {
+    private State<R> loaded(ByteBuffer saved) {
         State<R> state = fresh();
         if (saved.hasRemaining()) {
-            state.load(new DataInputStream(
-                    new ByteArrayInputStream(saved.array(), saved.arrayOffset(), saved.remaining())));
+            try {
+                state.load(new DataInputStream(
+                        new ByteArrayInputStream(saved.array(), saved.arrayOffset(), saved.remaining())));
+            } catch (IOException | RuntimeException e) {
+                throw new UncopyableException("load", e);
+            }
         }
         return state;
     }
@@ -139,23 +152,27 @@ public final class SequentialState<R> implements Commands<R>, Model<SequentialSt
 
         @Override
         public @Nullable Value apply(Value before) {
+            State<R> state = loaded(before.saved());
             try {
-                State<R> state = loaded(before.saved());
                 Object result = command.isQuery()
                         ? Answers.ofQuery(command, Subject.withoutSessions(state))
                         : Answers.of(command, state.apply(command.payload().duplicate()));
                 if (isAnswered && !answer.equals(Fields.textOf(result))) {
                     return null;
                 }
-                return command.isQuery() ? before : new Value(saved(state), SequentialState.this);
-            } catch (IOException | RuntimeException e) {
+            } catch (RuntimeException e) {
                 return null; // no server has thrown, so none had this state
             }
+            return command.isQuery() ? before : new Value(saved(state), SequentialState.this);
         }
 
-        private ByteBuffer saved(State<R> state) throws IOException {
+        private ByteBuffer saved(State<R> state) {
             var bytes = new ByteArrayOutputStream();
-            state.save(new DataOutputStream(bytes));
+            try {
+                state.save(new DataOutputStream(bytes));
+            } catch (IOException | RuntimeException e) {
+                throw new UncopyableException("save", e);
+            }
             return ByteBuffer.wrap(bytes.toByteArray());
         }
 

@@ -6,6 +6,7 @@ import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Schedule;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.process.HarnessException;
+import io.raftkv.jepsen.replay.SequentialState;
 import io.raftkv.jepsen.replay.Subject;
 import io.raftkv.jepsen.run.ActiveFaults;
 import io.raftkv.jepsen.run.ClientProcess;
@@ -445,6 +446,15 @@ public final class SimulatedRun<A extends Invocation> {
 
     /** The verdict of the checker on the history. */
     public Finding checked() {
-        return Examination.checked(behaviour, history());
+        try {
+            return Examination.checked(behaviour, history());
+        } catch (IllegalStateException e) {
+            if (e.getCause() instanceof SequentialState.UncopyableException cause) {
+                return new Finding(
+                        "state machine",
+                        new Verdict.Invalid(cause.getMessage() + "\n  so the history was not checked"));
+            }
+            throw e;
+        }
     }
 }

@@ -35,6 +35,17 @@ class OwnStatesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "shortSave, load threw java.io.EOFException",
+        "failingSave, save threw java.lang.UnsupportedOperationException: not yet at"
+    })
+    void aStateThatCannotBeCopiedIsNotCalledNonLinearizable(String method, String cause) {
+        String message = Told.of(StateExamples.class, method, Map.of()).message();
+
+        assertThat(message).contains(cause).doesNotContain("not linearizable");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"otherBytes", "clearedCache", "datedWithOwnEquality", "nullInASession"})
     void correctStateIsNotAccused(String method) {
         Told told = Told.of(StateExamples.class, method, Map.of());

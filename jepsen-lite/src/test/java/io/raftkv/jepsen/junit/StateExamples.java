@@ -218,6 +218,20 @@ class StateExamples {
         }
     }
 
+    static class ShortSave extends Visits {
+        @Override
+        public void save(DataOutput out) throws IOException {
+            out.writeInt(visits.size());
+        }
+    }
+
+    static class FailingSave extends Visits {
+        @Override
+        public void save(DataOutput out) {
+            throw new UnsupportedOperationException("not yet");
+        }
+    }
+
     /** Saves when it was saved, which is no part of its state. */
     static class Dated extends Visits {
         private long savedAt;
@@ -347,6 +361,16 @@ class StateExamples {
     @ClusterTest(seeds = 1, shrinkSeconds = 0)
     void exception(SimulatedTest test) {
         run(test, test.clientsOfState(Throwing::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void shortSave(SimulatedTest test) {
+        run(test, test.clientsOfState(ShortSave::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void failingSave(SimulatedTest test) {
+        run(test, test.clientsOfState(FailingSave::new));
     }
 
     @ClusterTest(seeds = 1, shrinkSeconds = 0)

@@ -147,7 +147,7 @@ public record LinearizabilityChecker(Model<?> model, Limits limits) implements C
                 return List.of(new Linearizability.Unknown("cancelled"));
             } catch (ExecutionException e) {
                 budget.cancel();
-                throw new IllegalStateException("a search failed", e.getCause());
+                throw new IllegalStateException("a search failed: " + e.getCause(), e.getCause());
             }
         }
         return verdicts;
