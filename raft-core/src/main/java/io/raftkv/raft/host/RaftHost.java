@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,6 +51,10 @@ public final class RaftHost implements AutoCloseable {
     private final AutoCloseable lock;
     private final ReplicaDirectories directories;
     private final Map<Long, ReplicaHandle> handles = new ConcurrentHashMap<>();
+
+    /** The replicas whose storage a node has opened. */
+    private final Set<Replica> locked = ConcurrentHashMap.newKeySet();
+
     private final ReplicaHandle.Shared shared;
     private final SplittableRandom seeds;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
@@ -156,7 +161,8 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * The environment for one start of a replica's node. Its disk is the replica's directory, in which the state machine
-     * may keep its files. It must not be used once this host is closed.
+     * may keep its files. {@code RaftNode.start} throws {@link IllegalStateException} if the replica runs by then, or this
+     * host or an earlier node with this environment has been closed.
      *
      * @throws IllegalStateException if the replica was not {@linkplain #create created}, or a replica of its group runs
      */
@@ -166,14 +172,28 @@ public final class RaftHost implements AutoCloseable {
             throw new IllegalStateException("cannot start replica " + replica + ": "
                     + (has(replica) ? "a replica of its group runs on this host" : "it was not created on this host"));
         }
+        var handle = new ReplicaHandle(replica, shared);
         synchronized (seeds) {
-            return new Hosted(
-                    environment, seeds.split(), directories.diskOf(replica), new ReplicaHandle(replica, shared));
+            return new Hosted(environment, seeds.split(), directories.diskOf(replica, () -> lockFor(handle)), handle);
         }
     }
 
+    /** A node locks its directory before it recovers the log, which would damage the log of a running node. */
+    private AutoCloseable lockFor(ReplicaHandle handle) {
+        requireOpen();
+        Replica replica = handle.replica();
+        if (handle.isClosed()) {
+            throw new IllegalStateException("cannot start replica " + replica
+                    + " in the environment of a closed node; call environmentOf again");
+        }
+        if (!locked.add(replica)) {
+            throw new IllegalStateException("cannot start replica " + replica + " while it runs on this host");
+        }
+        return () -> locked.remove(replica);
+    }
+
     /**
-     * Deletes the directory of a replica, if there is one.
+     * Deletes the directory of a replica, if there is one. Symbolic links are deleted, but not followed.
      *
      * @throws IllegalStateException if its node has not been closed
      */

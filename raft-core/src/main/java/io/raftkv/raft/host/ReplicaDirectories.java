@@ -10,9 +10,11 @@ import io.raftkv.raft.storage.Replica;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -45,6 +47,11 @@ record ReplicaDirectories(Disk disk, long clusterId) {
         return disk.within(pathOf(replica));
     }
 
+    /** See {@link Disk#within(String, Supplier)}. */
+    Disk diskOf(Replica replica, Supplier<AutoCloseable> locking) {
+        return disk.within(pathOf(replica), locking);
+    }
+
     boolean has(Replica replica) throws IOException {
         return JournaledLog.exists(diskOf(replica));
     }
@@ -63,6 +70,11 @@ record ReplicaDirectories(Disk disk, long clusterId) {
     }
 
     private void deleteTree(String path) throws IOException {
+        try {
+            disk.delete(path); // first, because listing a symbolic link would list the directory that it points to
+        } catch (DirectoryNotEmptyException real) {
+            // Its content must go first.
+        }
         for (String name : disk.list(path)) {
             deleteTree(path + "/" + name);
         }

@@ -80,6 +80,10 @@ final class ReplicaHandle implements Host, Transport {
         return hostsOfPeers;
     }
 
+    boolean isClosed() {
+        return isClosed;
+    }
+
     /** Whether the node has stopped, with its whole log durable. */
     boolean hasLeft() {
         return hasLeft;

@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 final class Listeners {
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
+    /** The name of the loops that call listeners. */
+    static final String LOOP = "raft-listener";
+
     private final Scheduler scheduler;
     private final Raft raft;
     private final Applier<?> applier;
@@ -80,7 +83,7 @@ final class Listeners {
 
         Subscription(RaftListener listener) {
             this.listener = listener;
-            this.loop = scheduler.newLoop("raft-listener", this);
+            this.loop = scheduler.newLoop(LOOP, this);
         }
 
         void observe(RaftStatus status, long token, boolean isRemoved) {

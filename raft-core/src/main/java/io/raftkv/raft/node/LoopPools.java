@@ -3,6 +3,7 @@ package io.raftkv.raft.node;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -39,6 +40,10 @@ final class LoopPools {
 
     /** The queue needs no limit, because a loop waits in it at most a few times. */
     private Executor newPool(String name) {
+        if (name.equals(Listeners.LOOP)) { // any number of them may block
+            return Executors.newThreadPerTaskExecutor(
+                    Thread.ofVirtual().name(threadPrefix + name).factory());
+        }
         var pool = new ThreadPoolExecutor(
                 THREADS, THREADS, KEEP_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads(name));
         pool.allowCoreThreadTimeOut(true);

@@ -2,7 +2,6 @@ package io.raftkv.raft.node;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 
 /** The future of a request. It carries the request's observer, so the queues need no place for one. */
 final class ObservedAnswer<T> extends CompletableFuture<T> {
@@ -28,7 +27,7 @@ final class ObservedAnswer<T> extends CompletableFuture<T> {
                     failure == null ? () -> passedOn.complete(result) : () -> passedOn.completeExceptionally(failure);
             try {
                 executor.execute(completion);
-            } catch (RejectedExecutionException e) {
+            } catch (RuntimeException rejected) {
                 completion.run();
             }
         });

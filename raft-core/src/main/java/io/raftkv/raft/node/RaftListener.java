@@ -3,7 +3,7 @@ package io.raftkv.raft.node;
 /**
  * Is told what happens to a node; see {@link RaftNode#addListener}. Each listener has its own loop, so its methods are
  * called one at a time and in the order of the events. They may block and may close the node, which delays only this
- * listener; but with {@link SystemEnvironment#withSharedThreads}, all listeners share a few threads.
+ * listener. With {@link SystemEnvironment#withSharedThreads}, they are called on virtual threads.
  * An exception is logged, and later events are still told.
  */
 public interface RaftListener {

@@ -100,7 +100,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * Appends a command to the cluster's log and applies it. A follower forwards the command to the leader, once. If
      * there is no leader, the command waits for one.
      *
-     * @param command opaque; must not be changed afterwards
+     * @param command opaque, and not copied. It must never change, because followers may get it after the result
      * @return the result of this server's state machine, or a {@link RaftException}; after {@code OutcomeUnknown} the
      *     command may still take effect. Dependent actions must neither block nor close the node, unless you have called
      *     {@link #completeOn}
@@ -223,7 +223,7 @@ public final class RaftNode<R> implements AutoCloseable {
     /**
      * Lets an executor complete the futures of later proposals, reads, queries, changes and transfers, so that dependent
      * actions may block. That costs a change of thread for each answer, and answers may overtake each other. If the
-     * executor rejects a task, the node's loop completes that future.
+     * executor throws, the node's loop completes that future.
      */
     public void completeOn(Executor executor) {
         callbacks = executor;

@@ -85,7 +85,7 @@ public final class SystemEnvironment implements Environment {
 
     /**
      * The same environment for many nodes. Loops with the same name share as many threads as there are processors, but at
-     * least two. These threads do not keep the JVM alive.
+     * least two; listeners get virtual threads. These threads do not keep the JVM alive.
      */
     public SystemEnvironment withSharedThreads() {
         return new SystemEnvironment(

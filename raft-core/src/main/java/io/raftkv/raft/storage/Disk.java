@@ -2,6 +2,7 @@ package io.raftkv.raft.storage;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The directory on disk that a server owns, with the few file system operations that its storage needs. Paths are
@@ -60,6 +61,11 @@ public interface Disk {
      * must hold the lock of this disk.
      */
     default Disk within(String directory) {
-        return new Subdirectory(this, directory);
+        return within(directory, () -> () -> {});
+    }
+
+    /** Like {@link #within(String)}, but {@link #lock} calls {@code locking}, which throws if the directory is in use. */
+    default Disk within(String directory, Supplier<AutoCloseable> locking) {
+        return new Subdirectory(this, directory, locking);
     }
 }

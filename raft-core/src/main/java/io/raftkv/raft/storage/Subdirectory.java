@@ -2,9 +2,10 @@ package io.raftkv.raft.storage;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** See {@link Disk#within}. */
-record Subdirectory(Disk parent, String name) implements Disk {
+record Subdirectory(Disk parent, String name, Supplier<AutoCloseable> locking) implements Disk {
 
     @Override
     public List<String> list(String directory) throws IOException {
@@ -48,7 +49,7 @@ record Subdirectory(Disk parent, String name) implements Disk {
 
     @Override
     public AutoCloseable lock() {
-        return () -> {};
+        return locking.get();
     }
 
     @Override

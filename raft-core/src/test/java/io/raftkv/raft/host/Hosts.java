@@ -123,7 +123,7 @@ final class Hosts {
         simulation.runFor(Duration.ofSeconds(seconds));
     }
 
-    private static final class Counter implements InMemoryStateMachine.State<Long> {
+    static final class Counter implements InMemoryStateMachine.State<Long> {
         private long value;
 
         @Override
