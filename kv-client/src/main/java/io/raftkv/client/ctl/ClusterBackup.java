@@ -114,11 +114,11 @@ final class ClusterBackup {
         if (download(keyspace.name(), Backups.Source.CURRENT, everywhere, file).isEmpty()) {
             return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
         }
-        boolean isSaved = download(keyspace.name(), Backups.Source.ANY, latestFirst(keyspace.name(), everywhere), file)
-                .isEmpty();
+        String ofStale = download(keyspace.name(), Backups.Source.ANY, latestFirst(keyspace.name(), everywhere), file);
+        boolean isSaved = ofStale.isEmpty();
         errors.println("WARNING: " + keyspace.name()
                 + (isSaved ? " is stale, and may lack acknowledged writes: " : " was not saved: ")
-                + Escapes.of(reason));
+                + Escapes.of(isSaved || ofStale.equals(reason) ? reason : reason + "; nor a stale one: " + ofStale));
         return isSaved ? keyspace.savedIn(directory, BackupCatalog.State.STALE) : keyspace;
     }
 

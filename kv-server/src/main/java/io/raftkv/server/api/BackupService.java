@@ -20,14 +20,18 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
 
     private final RaftNode<?> node;
     private final MaintenanceService maintenance;
+    private final MaintenanceService first;
     private final AuthCopy firstUsers;
 
     /**
      * Serves a replica.
      *
+     * @param first the service of the first keyspace, which may be {@code maintenance}
      * @param firstUsers a snapshot without them would be open to everyone when it is restored
      */
-    public BackupService(RaftNode<?> node, MaintenanceService maintenance, AuthCopy firstUsers) {
+    public BackupService(
+            RaftNode<?> node, MaintenanceService maintenance, MaintenanceService first, AuthCopy firstUsers) {
+        this.first = first;
         this.node = node;
         this.maintenance = maintenance;
         this.firstUsers = firstUsers;
@@ -40,7 +44,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
                     .withDescription("this replica has not received any data yet")
                     .asRuntimeException());
         } else {
-            maintenance.snapshot(request.getAllowStale(), firstUsers.isMissing(), observer);
+            maintenance.snapshot(request.getAllowStale(), firstUsers.isMissing(), first, observer);
         }
     }
 

@@ -30,8 +30,11 @@ import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.WholeLog;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.LeaderTransfer;
+import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.observe.Health;
 import io.raftkv.server.observe.Version;
+import io.raftkv.server.rights.Access;
+import io.raftkv.server.rights.Caller;
 import io.raftkv.server.state.FrozenStore;
 import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
@@ -140,29 +143,55 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /** Sends a backup of this member's data in etcd's format, followed by its SHA-256 digest. Needs no quorum. */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
-        snapshot(/* allowsStale= */ true, /* needsUsers= */ false, observer);
+        snapshot(/* allowsStale= */ true, /* needsUsers= */ false, this, observer);
     }
 
     /**
      * Without a leader, the snapshot also has the entries that this member could not apply.
      *
      * @param needsUsers whether the keyspace must have copied those of the first one
+     * @param ofUsers the service of the keyspace whose users have admitted the call
      */
-    void snapshot(boolean allowsStale, boolean needsUsers, StreamObserver<SnapshotResponse> observer) {
+    void snapshot(
+            boolean allowsStale,
+            boolean needsUsers,
+            MaintenanceService ofUsers,
+            StreamObserver<SnapshotResponse> observer) {
+        var caller = Authentication.caller();
         var confirmed = node.read().thenApply(index -> SnapshotSender.Currency.CONFIRMED);
         snapshots.send(
                 (ServerCallStreamObserver<SnapshotResponse>) observer,
                 ResponseMemory.current(),
                 allowsStale ? confirmed.exceptionally(noMajority -> SnapshotSender.Currency.STALE) : confirmed,
                 currency -> {
-                    var whole = currency == SnapshotSender.Currency.STALE ? wholeLog() : null;
-                    if (needsUsers
-                            && (whole == null ? store : whole.store()).auth().isInitial()) {
-                        Stream.ofNullable(whole).forEach(WholeLog::close);
-                        throw new IOException("the keyspace has not copied its users, and has never served a client");
+                    if (ofUsers != this) {
+                        try (var theirs = ofUsers.wholeLog()) {
+                            requireRoot(theirs, caller);
+                        }
                     }
-                    return whole;
+                    var whole = currency == SnapshotSender.Currency.STALE ? wholeLog() : null;
+                    try {
+                        requireRoot(ofUsers == this ? whole : null, caller);
+                        if (needsUsers
+                                && (whole == null ? store : whole.store())
+                                        .auth()
+                                        .isInitial()) {
+                            throw new IOException(
+                                    "the keyspace has not copied its users, and has never served a client");
+                        }
+                        return whole;
+                    } catch (IOException | KvException refused) {
+                        Stream.ofNullable(whole).forEach(WholeLog::close);
+                        throw refused;
+                    }
                 });
+    }
+
+    /** The call was admitted by the users in the store, which a crash may have set back to before they were enabled. */
+    private static void requireRoot(@Nullable WholeLog log, Caller caller) throws KvException {
+        if (log != null) {
+            new Access(log.store().auth(), caller).requireRoot();
+        }
     }
 
     private @Nullable WholeLog wholeLog() throws IOException {

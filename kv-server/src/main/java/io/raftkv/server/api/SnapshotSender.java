@@ -51,7 +51,7 @@ final class SnapshotSender {
     interface Completion {
         /** Returns null if the store itself is all that can be sent. */
         @Nullable
-        WholeLog complete(Currency currency) throws IOException;
+        WholeLog complete(Currency currency) throws IOException, KvException;
     }
 
     private final MvccStore store;

@@ -61,6 +61,7 @@ public final class ReplicaServices {
     private final Logins logins;
     private final Authentication authentication;
     private final SessionService sessions;
+    private final MaintenanceService maintenance;
 
     /** Prepares the checks. No client is served before {@code firstUsers} is there. */
     ReplicaServices(
@@ -99,6 +100,8 @@ public final class ReplicaServices {
         this.authentication = new Authentication(
                 replica.requests(), replica.store(), logins, settings.auth().commonNames(), firstUsers);
         this.sessions = new SessionService(version, resources.random());
+        this.maintenance = new MaintenanceService(
+                node, replica.store(), replica.requests(), replica.alarms(), resources.registry());
     }
 
     /**
@@ -123,20 +126,18 @@ public final class ReplicaServices {
 
     /** See {@link Replica#serve(KeyspacesService, BooleanSupplier, HttpEndpoints)}. */
     ServedKeyspace open(KeyspacesService keyspaces, BooleanSupplier isRetiring, HttpEndpoints pages) {
-        var maintenance = new MaintenanceService(
-                replica.node(), replica.store(), replica.requests(), replica.alarms(), resources.registry());
         var cluster = hosting == null
                 ? new ClusterService(replica.members(), replica.memberChanges(), replica.store())
                 : new ReplicasService(
                         settings.keyspace(), replica.members(), hosting.first().members(), replica.store());
-        var usersOfCluster = hosting == null ? authentication : hosting.first().services().authentication;
+        var first = hosting == null ? this : hosting.first().services();
         var services = new ArrayList<ServerServiceDefinition>();
         add(services, interceptors(isRetiring, authentication), aboutTheData());
         add(services, interceptors(() -> false, authentication), List.of(maintenance, cluster, keyspaces));
         add(
                 services,
-                interceptors(null, usersOfCluster),
-                List.of(new BackupService(replica.node(), maintenance, firstUsers)));
+                interceptors(null, first.authentication),
+                List.of(new BackupService(replica.node(), maintenance, first.maintenance, firstUsers)));
         var served = new ServedKeyspace(settings.clusterId(), replica.node()::status, services, pages, calls);
         if (hosting != null) {
             resources

@@ -1,0 +1,70 @@
+package io.raftkv.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftkv.server.store.rocksdb.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member has crashed just after users were enabled, and is alone now. Only its log knows of them. */
+@ExtendWith(PatientAwaits.class)
+@Tag("slow")
+class BackupWithoutALeaderIT {
+
+    @TempDir
+    Path directory;
+
+    private OperatedCluster cluster;
+
+    @BeforeEach
+    void crashAfterEnablingUsers() throws IOException {
+        cluster = new OperatedCluster(directory, 3);
+        cluster.start(1, 2, 3);
+        cluster.kvctl(1, "keyspace add events").ok();
+        await().until(() -> cluster.kvctl(1, "keyspace list").text().contains("events, ready"));
+        cluster.kvctl(1, "--keyspace=events put key value").ok();
+        cluster.stop(1); // flushes its store
+        Path store = cluster.data(1).resolve("store");
+        cluster.copyWhileRunning(1, directory.resolve("before"));
+        cluster.start(1);
+        cluster.kvctl(1, "user add root:p").ok();
+        cluster.kvctl(1, "user grant-role root root").ok();
+        cluster.kvctl(1, "auth enable").ok();
+        cluster.kvctl(1, "--user=root:p put secret 1").ok();
+        cluster.stop(1, 2, 3);
+        DirectoryTree.delete(store);
+        Files.move(directory.resolve("before/store"), store);
+        cluster.startWith(1, "--election-timeout=500");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void theUsersInTheLogProtectTheBackupsOfAllKeyspaces() throws IOException {
+        Path backups = Files.createDirectory(directory.resolve("backups"));
+        String save = "--command-timeout=2s snapshot save ";
+
+        await().untilAsserted(() -> assertThat(
+                        cluster.kvctl(1, save + backups.resolve("one.db")).text())
+                .contains("user name is empty"));
+        await().untilAsserted(() -> assertThat(cluster.kvctl(1, save + "--all-keyspaces " + backups.resolve("all"))
+                        .text())
+                .containsPattern("default was not saved.*user name is empty")
+                .containsPattern("events was not saved.*user name is empty"));
+
+        try (var files = Files.walk(backups)) {
+            assertThat(files).noneMatch(file -> file.toString().endsWith(".db"));
+        }
+    }
+}
