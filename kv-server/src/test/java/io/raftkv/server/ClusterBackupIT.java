@@ -129,6 +129,20 @@ class ClusterBackupIT {
     }
 
     @Test
+    void savingUnderTheNameOfALinkKeepsTheBackupThatItPointsTo() throws IOException {
+        try (var cluster = new OperatedCluster(directory.resolve("former"), 1)) {
+            cluster.start(1);
+            cluster.kvctl(1, "snapshot save --all-keyspaces " + backup).ok();
+            Path latest = Files.createSymbolicLink(directory.resolve("latest"), backup);
+
+            cluster.kvctl(1, "snapshot save --all-keyspaces " + latest).ok();
+
+            assertThat(kvutl("snapshot status " + backup).ok()).contains("default: current");
+            assertThat(kvutl("snapshot status " + latest).ok()).contains("default: current");
+        }
+    }
+
+    @Test
     void snapshotComesFromAMemberThatIsCurrent() {
         try (var cluster = new OperatedCluster(directory, 3)) {
             cluster.start(1, 2, 3);

@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -188,9 +189,9 @@ final class ClusterBackup {
         return target.resolveSibling(target.getFileName() + suffix);
     }
 
-    /** Fails if the directory has other files than those of a backup. */
+    /** Fails if the directory has other files than those of a backup. Of a symbolic link, deletes only the link. */
     private static void delete(Path backup) throws IOException {
-        if (Files.isDirectory(backup)) {
+        if (Files.isDirectory(backup, LinkOption.NOFOLLOW_LINKS)) {
             try (var files = Files.list(backup)) {
                 for (Path file : files.filter(ClusterBackup::isOfBackup).toList()) {
                     Files.delete(file);
