@@ -290,11 +290,15 @@ public final class SimulatedRun<A extends Invocation> {
 
     /** Heals all faults in force. Scheduled faults still happen. */
     public void heal() {
+        endFaults();
+        recorder.healed();
+    }
+
+    private void endFaults() {
         active.clear();
         injector.healAll();
         clientNetwork.heal();
         servers.heal();
-        recorder.healed();
     }
 
     /**
@@ -340,18 +344,19 @@ public final class SimulatedRun<A extends Invocation> {
     void endClientsAndFaults() {
         clientsEnd = Math.min(clientsEnd, simulation.now());
         isRecovering = true;
-        heal();
-    }
-
-    Verdict checkRecovery() {
+        endFaults();
         if (servers.healedAt() > simulation.now()) {
             pass(Duration.ofNanos(servers.healedAt() - simulation.now()));
         }
+        recorder.healed(); // checkers count their limits from this event
+    }
+
+    Verdict checkRecovery() {
         Verdict refusal = recovery.serviceWithoutOne();
         if (refusal != null) {
             return refusal;
         }
-        long healedAt = simulation.now();
+        long recoveryBegan = simulation.now();
         if (!recovery.await(
                 () -> clients.stream().noneMatch(client -> client.process().waits()) && recovery.membersAgree())) {
             if (recovery.hasLostTooMuch()) {
@@ -364,7 +369,7 @@ public final class SimulatedRun<A extends Invocation> {
                     Set.of("no agreement"),
                     List.of());
         }
-        double seconds = (simulation.now() - healedAt) / 1e9;
+        double seconds = (simulation.now() - recoveryBegan) / 1e9;
         List<Long> members = recovery.members();
         Verdict ofOtherGroups = servers.settle(recovery::await);
         if (ofOtherGroups instanceof Verdict.Invalid) {

@@ -168,7 +168,15 @@ class ScheduleFileTest extends CommandTest {
                 """);
 
         assertThat(run("run", "--time=60s", "--schedule=" + faults))
-                .as(text(out))
+                .as(() -> text(out))
+                .isZero();
+    }
+
+    @Test
+    void leasesNeedNotExpireDuringADefragmentationThatOutlastsTheRun() throws IOException {
+        Path faults = file("faults", "5000ms slow start defragment all 100000ms");
+
+        assertThat(run("run", "--time=10s", "--workload=lease", "--seed=2", "--schedule=" + faults))
                 .isZero();
     }
 }
