@@ -3,10 +3,14 @@ package io.raftkv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.client.ctl.KvctlRun;
+import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +46,6 @@ class BackupWithoutALeaderIT {
         cluster.stop(1, 2, 3);
         DirectoryTree.delete(store);
         Files.move(directory.resolve("before/store"), store);
-        cluster.startWith(1, "--election-timeout=500");
     }
 
     @AfterEach
@@ -52,6 +55,7 @@ class BackupWithoutALeaderIT {
 
     @Test
     void theUsersInTheLogProtectTheBackupsOfAllKeyspaces() throws IOException {
+        cluster.startWith(1, "--election-timeout=500");
         Path backups = Files.createDirectory(directory.resolve("backups"));
         String save = "--command-timeout=2s snapshot save ";
 
@@ -66,5 +70,36 @@ class BackupWithoutALeaderIT {
         try (var files = Files.walk(backups)) {
             assertThat(files).noneMatch(file -> file.toString().endsWith(".db"));
         }
+    }
+
+    @Test
+    void aRootThatIsOnlyInTheLogSavesItWithItsCertificate() throws Exception {
+        Path cert = directory.resolve("cert");
+        Path key = directory.resolve("key");
+        SelfSigned.create("CN=root", List.of("127.0.0.1"), Duration.ofDays(1)).write(cert, key);
+        String url = "https://" + cluster.endpoint(1);
+        cluster.startWith(
+                1,
+                "--election-timeout=500",
+                "--listen-client-urls=" + url,
+                "--advertise-client-urls=" + url,
+                "--cert-file=" + cert,
+                "--key-file=" + key,
+                "--trusted-ca-file=" + cert,
+                "--client-cert-auth");
+        Path file = directory.resolve("one.db");
+
+        KvctlRun.of(List.of(
+                "--endpoints=" + url,
+                "--cacert=" + cert,
+                "--cert=" + cert,
+                "--key=" + key,
+                "--command-timeout=60s",
+                "snapshot",
+                "save",
+                file.toString()));
+
+        assertThat(OperatedCluster.kvutl("snapshot status " + file + " -w json").ok())
+                .contains("\"totalKey\":1");
     }
 }

@@ -40,6 +40,7 @@ import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.upkeep.Alarms;
 import java.io.IOException;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -147,7 +148,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
 
     /**
-     * Without a leader, the snapshot also has the entries that this member could not apply.
+     * Without a leader, the snapshot also has the entries that this member could not apply. So the caller is checked again: the
+     * call was admitted by the users in the store, which a crash may have set back to before they were enabled.
      *
      * @param needsUsers whether the keyspace must have copied those of the first one
      * @param ofUsers the service of the keyspace whose users have admitted the call
@@ -165,13 +167,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 allowsStale ? confirmed.exceptionally(noMajority -> SnapshotSender.Currency.STALE) : confirmed,
                 currency -> {
                     if (ofUsers != this) {
-                        try (var theirs = ofUsers.wholeLog()) {
-                            requireRoot(theirs, caller);
-                        }
+                        ofUsers.requireRootByLatestUsers(caller);
                     }
                     var whole = currency == SnapshotSender.Currency.STALE ? wholeLog() : null;
                     try {
-                        requireRoot(ofUsers == this ? whole : null, caller);
+                        if (whole != null && ofUsers == this) {
+                            new Access(whole.store().auth(), caller).requireRoot();
+                        }
                         if (needsUsers
                                 && (whole == null ? store : whole.store())
                                         .auth()
@@ -187,10 +189,17 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 });
     }
 
-    /** The call was admitted by the users in the store, which a crash may have set back to before they were enabled. */
-    private static void requireRoot(@Nullable WholeLog log, Caller caller) throws KvException {
-        if (log != null) {
-            new Access(log.store().auth(), caller).requireRoot();
+    /** Checks a caller against the users at the end of this member's log, or against those that its leader confirms. */
+    private void requireRootByLatestUsers(Caller caller) throws IOException, KvException {
+        try (var whole = wholeLog()) {
+            var status = node.status();
+            if (whole == null && status.appliedIndex() < status.lastLogIndex()) {
+                node.read().join();
+            }
+            new Access((whole == null ? store : whole.store()).auth(), caller).requireRoot();
+        } catch (CompletionException noMajority) {
+            throw new IOException(
+                    "the permission cannot be checked while default changes its leader; try again", noMajority);
         }
     }
 

@@ -193,7 +193,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Deletes the directory of a replica, if there is one. Symbolic links are deleted, but not followed.
+     * Deletes the directory of a replica, if there is one. Symbolic links in it are deleted, but not followed.
      *
      * @throws IllegalStateException if its node has not been closed
      */

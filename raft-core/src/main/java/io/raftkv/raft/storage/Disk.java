@@ -37,7 +37,10 @@ public interface Disk {
     /** Renames a file, atomically replacing {@code to} if that exists. */
     void rename(String from, String to) throws IOException;
 
-    /** Deletes a file or an empty directory; does nothing if it does not exist. */
+    /**
+     * Deletes a file, a symbolic link or an empty directory; does nothing if it does not exist. For another directory, it
+     * does nothing or throws {@link java.nio.file.DirectoryNotEmptyException}.
+     */
     void delete(String path) throws IOException;
 
     /** Calls fsync on {@code directory}, which makes creations, renamings and deletions in it durable. */
