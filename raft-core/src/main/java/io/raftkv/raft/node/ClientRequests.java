@@ -57,6 +57,9 @@ final class ClientRequests<R> {
     private final PendingTransfer transfer;
     private boolean isRemoved;
 
+    /** The leader to which the latest requests were passed. */
+    private long askedLeader;
+
     ClientRequests(
             RaftNodeConfig config, Raft raft, Environment environment, Applier<R> applier, Consumer<Input> step) {
         this.config = config;
@@ -162,6 +165,7 @@ final class ClientRequests<R> {
         if (reads.hasWaiting()) {
             step.accept(new Input.ReadRequested(reads.ask(now)));
         }
+        askedLeader = raft.leader();
         changes.submit(proposals::nextNumber, step);
         return !ready.isEmpty() && proposals.held() > 0;
     }
@@ -203,7 +207,11 @@ final class ClientRequests<R> {
     void loseLeader() {
         proposals.loseLeader();
         reads.loseLeader();
-        changes.loseLeader();
+        // A leader that removes itself steps down before the others learn that this is committed. Its successor tells
+        // them.
+        if (raft.configuration().contains(askedLeader)) {
+            changes.loseLeader();
+        }
     }
 
     /** Refused proposals may be tried again at once, because there may be a new leader. */
