@@ -1,6 +1,7 @@
 package io.raftkv.raft.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.common.Payloads;
 import io.raftkv.common.Uninterrupted;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.LogEntry;
@@ -100,7 +101,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * Appends a command to the cluster's log and applies it. A follower forwards the command to the leader, once. If
      * there is no leader, the command waits for one.
      *
-     * @param command opaque, and not copied. It must never change, because followers may get it after the result
+     * @param command opaque, from its position to its limit. It is copied, so the caller may reuse the buffer at once
      * @return the result of this server's state machine, or a {@link RaftException}; after {@code OutcomeUnknown} the
      *     command may still take effect. Dependent actions must neither block nor close the node, unless you have called
      *     {@link #completeOn}
@@ -115,7 +116,7 @@ public final class RaftNode<R> implements AutoCloseable {
     public CompletableFuture<R> propose(ByteBuffer command, RequestObserver observer) {
         limit.check(command.remaining());
         var answer = new ObservedAnswer<R>(observer, countFailedProposal);
-        return submit(new ClientRequests.Arrival.OfProposal<>(command.asReadOnlyBuffer(), answer), answer);
+        return submit(new ClientRequests.Arrival.OfProposal<>(Payloads.copyOf(command), answer), answer);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.raftkv.raft.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftkv.common.Payloads;
 import io.raftkv.common.ProposalWindow;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
@@ -65,12 +66,9 @@ public final class RaftClient implements AutoCloseable {
         this.session = Session.withTimedAttempts(this::proposeOnce, timeout, Session.Clock.SYSTEM);
     }
 
-    /**
-     * Applies a command exactly once, with the contract of {@link Session#propose(ByteBuffer)}. A large command is copied only
-     * when its turn comes, so the caller must not use its buffer again.
-     */
+    /** Applies a command exactly once, with the contract of {@link Session#propose(ByteBuffer)}. */
     public CompletableFuture<ByteBuffer> propose(ByteBuffer command) {
-        var bytes = command.slice();
+        var bytes = Payloads.copyOf(command);
         return inTurn(bytes.remaining(), timeLeft -> session.propose(bytes, timeLeft));
     }
 

@@ -2,6 +2,7 @@ package io.raftkv.raft.service;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.raftkv.common.Payloads;
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.core.MembershipChange.Step;
@@ -91,7 +92,7 @@ public final class RaftServer implements AutoCloseable {
 
     /** Asks the state, which must be {@link Queryable}, with the contract of {@link RaftNode#query}. */
     public CompletableFuture<ByteBuffer> query(ByteBuffer question) {
-        ByteBuffer own = question.slice();
+        ByteBuffer own = Payloads.copyOf(question);
         return node.query(() -> state.query(own));
     }
 

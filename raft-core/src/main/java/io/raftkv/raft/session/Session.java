@@ -1,5 +1,6 @@
 package io.raftkv.raft.session;
 
+import io.raftkv.common.Payloads;
 import io.raftkv.common.SequenceNumbers;
 import io.raftkv.raft.node.RaftException;
 import io.raftkv.raft.node.RaftNode;
@@ -109,7 +110,7 @@ public final class Session implements AutoCloseable {
     /**
      * Applies a command exactly once.
      *
-     * @param command from its position to its limit; must not be changed afterwards. The session adds 41 bytes
+     * @param command from its position to its limit; it is copied. The session adds 41 bytes
      * @return the state's result, or a {@link RaftException}. After {@code OutcomeUnknown}, which means that the time was
      *     up or that the session ended between two attempts, the command takes effect once or not at all. After any other
      *     failure, such as {@code IllegalArgumentException} for a command that is too large, it has no effect
@@ -120,7 +121,7 @@ public final class Session implements AutoCloseable {
 
     /** Like {@link #propose(ByteBuffer)}, with its own timeout. The first attempt is made in any case. */
     public CompletableFuture<ByteBuffer> propose(ByteBuffer command, Duration ownTimeout) {
-        return new Proposal(command.slice(), ownTimeout).run();
+        return new Proposal(Payloads.copyOf(command), ownTimeout).run();
     }
 
     /** One command, through all its attempts. */

@@ -234,6 +234,28 @@ class RaftServerTest {
     }
 
     @Test
+    void callerMayReuseTheBufferOfARequestThatWaits() {
+        var zeros = new Zeros();
+        var members = new String[] {address(1), address(2)};
+        servers.put(
+                1L,
+                builder(CLUSTER, 1)
+                        .bootstrap(members)
+                        .configureNode(node -> node.withRequests(node.maxPendingRequests(), PATIENCE))
+                        .start(zeros));
+        var client = client(CLUSTER, 1);
+        var buffer = ByteBuffer.allocate(3 * MIB); // so large that most commands wait for their turn
+        var answers = new ArrayList<CompletableFuture<ByteBuffer>>();
+        answers.add(servers.get(1L).query(buffer.putLong(0, 0)));
+        for (long size = 1; size <= 6; size++) {
+            answers.add(client.propose(buffer.putLong(0, size)));
+        }
+        servers.put(2L, builder(CLUSTER, 2).bootstrap(members).start(new Zeros()));
+
+        assertThat(answers).extracting(answer -> answer.join().remaining()).containsExactly(0, 1, 2, 3, 4, 5, 6);
+    }
+
+    @Test
     void dependentActionMayWaitForTheNode() {
         startAlone();
         var server = servers.get(1L);

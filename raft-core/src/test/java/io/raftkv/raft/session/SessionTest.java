@@ -64,6 +64,18 @@ class SessionTest {
     private final Session session = new Session(this::attempt, TIMEOUT, clock);
 
     @Test
+    void callerMayReuseTheBufferOfACommandAtOnce() {
+        var buffer = bytes(1);
+        fates = () -> Fate.REFUSED;
+        var result = session.propose(buffer);
+        fates = () -> Fate.ANSWERED;
+        buffer.putLong(0, 100);
+        simulation.runUntil(result::isDone, TIMEOUT);
+
+        assertThat(result.join()).isEqualTo(bytes(1));
+    }
+
+    @Test
     void concurrentCommandsCountOnceWhateverIsLost() {
         var random = new SplittableRandom(1);
         fates = () -> List.of(Fate.ANSWERED, Fate.REFUSED, Fate.ANSWER_LOST).get(random.nextInt(3));

@@ -1,0 +1,71 @@
+package io.raftkv.raft.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.raft.core.MembershipChange;
+import io.raftkv.raft.node.RaftException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a node does with a request, and what it tells its caller. */
+@ExtendWith(SilentNodes.class)
+class RequestOutcomeTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private final Simulation simulation = new Simulation(1);
+    private final SimulatedCluster<Long> cluster =
+            new SimulatedCluster<>(simulation, 3, new Trace(0), (id, disk) -> new Journal());
+    private long leader;
+
+    @BeforeEach
+    void elect() {
+        simulation.runUntil(() -> cluster.leaders().size() == 1, PATIENCE);
+        simulation.runFor(Duration.ofSeconds(1));
+        leader = cluster.leaders().getFirst();
+    }
+
+    @Test
+    void callerMayReuseTheBufferOfACommandAtOnce() {
+        var buffer = ByteBuffer.allocate(Long.BYTES).putLong(0, 5);
+        var unused = cluster.node(leader).propose(buffer);
+        buffer.putLong(0, 6);
+        simulation.runFor(Duration.ofSeconds(1));
+
+        assertThat(LongStream.rangeClosed(1, 3)).allSatisfy(server -> {
+            var node = cluster.node(server);
+            var log = node.readLog(node.status().commitIndex(), 1);
+            simulation.runUntil(log::isDone, PATIENCE);
+            assertThat(log.join().getFirst().payload().getLong()).isEqualTo(5);
+        });
+        assertThat(buffer.position()).isZero();
+    }
+
+    /** One of the two followers becomes the successor. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void followerLearnsThatItsRemovalOfTheLeaderHasSucceeded(int offset) {
+        var follower = cluster.node((leader + offset) % 3 + 1);
+        var change = follower.changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(leader)));
+        simulation.runUntil(change::isDone, PATIENCE);
+
+        assertThat(change.join().voters()).hasSize(2).doesNotContain(leader);
+    }
+
+    @Test
+    void changeWhoseLeaderCrashesFailsWithoutWaitingForTheTimeout() {
+        var follower = cluster.node(leader % 3 + 1);
+        var change = follower.changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(leader)));
+        cluster.kill(leader);
+        simulation.runUntil(change::isDone, PATIENCE);
+
+        assertThat(change.exceptionNow())
+                .isInstanceOf(RaftException.OutcomeUnknown.class)
+                .hasMessageContaining("the leader was lost");
+    }
+}
