@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
+import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.server.audit.SlowRequests;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.StartRefusedException;
@@ -106,6 +107,31 @@ class ObservedRequestsTest {
                         .replace('"', '\''))
                 .isEqualTo("{'user':'root','address':'127.0.0.1','method':'DeleteRange',"
                         + "'request':{'key':'a','range_end':'b'},'outcome':'OK','revision':3,'deleted':1}");
+    }
+
+    @Test
+    void theAuditLogNamesARestoredKeyspaceAndItsSettings() {
+        var file = directory.resolve("audit.jsonl");
+        var backup = directory.resolve("backup").toString();
+        try (var server = start("--audit-log-path=" + file)) {
+            kvctl("snapshot", "save", backup);
+            kvctl("keyspace", "restore", "events", backup, "--replicas=1");
+            kvctl("keyspace", "set", "events", "--rate=7");
+            assertThat(server.failure().toCompletableFuture()).isNotDone();
+        }
+
+        assertThat(file)
+                .content()
+                .containsPattern("\"Restore\",\"request\":\\{\"name\":\"events\",\"replicas\":1.*\"outcome\":\"OK\"")
+                .contains("\"Set\",\"request\":{\"name\":\"events\",\"rate\":7}")
+                .doesNotContain("blob");
+    }
+
+    /** Repeats the command until the server is ready for it. */
+    private void kvctl(String... command) {
+        var words = new ArrayList<>(List.of("--endpoints=" + place.endpoint(), "--command-timeout=60s"));
+        words.addAll(List.of(command));
+        await().untilAsserted(() -> assertThat(KvctlRun.of(words)).returns(0, KvctlRun::code));
     }
 
     @Test

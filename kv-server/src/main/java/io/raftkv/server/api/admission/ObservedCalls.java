@@ -160,8 +160,8 @@ public final class ObservedCalls implements ServerInterceptor {
 
         void receive(Object message) {
             meters.received(sizeOf(message));
-            if (type.clientSendsOneMessage()) {
-                // gRPC refuses a second request, so the call is about the first one.
+            if (type != MethodDescriptor.MethodType.BIDI_STREAMING) {
+                // The call is about its first request. Further ones are refused, or are the rest of an upload.
                 request = request == null && message instanceof Message parsed ? parsed : request;
                 return;
             }
@@ -221,10 +221,10 @@ public final class ObservedCalls implements ServerInterceptor {
                     : Status.CANCELLED;
         }
 
-        /** The requests of a stream have their own lines, so its end matters only if it has failed. */
+        /** The requests of a stream in both directions have their own lines, so its end matters only if it has failed. */
         private void audit(Status outcome) {
-            boolean isEndOfStream =
-                    !type.clientSendsOneMessage() && (outcome.isOk() || outcome.getCode() == Status.Code.CANCELLED);
+            boolean isEndOfStream = type == MethodDescriptor.MethodType.BIDI_STREAMING
+                    && (outcome.isOk() || outcome.getCode() == Status.Code.CANCELLED);
             if (audit != null && !isEndOfStream && audit.covers(method())) {
                 audit.record(describe(outcome));
             }
