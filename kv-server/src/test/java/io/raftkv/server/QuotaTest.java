@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.Put;
 import io.raftkv.client.RequestRefusedException;
+import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
 import java.io.IOException;
@@ -32,6 +33,28 @@ class QuotaTest {
     Path directory;
 
     private final SplittableRandom random = new SplittableRandom(1);
+
+    @Test
+    void undoInAFullStoreWarnsOfTheCompactionThatWouldDiscardItsValues() {
+        var place = TestServers.place("alone");
+        try (var servers = new TestServers(directory);
+                var client = TestServers.client(List.of(place))) {
+            servers.set(new ServerConfig.Upkeep(QUOTA, Retention.EVERYTHING, Duration.ZERO, false));
+            servers.form(List.of(place));
+            var value = new byte[(int) (QUOTA * 2 / 3)];
+            random.nextBytes(value);
+            long revision = client.put(Put.of(ByteString.copyFromUtf8("k"), ByteString.copyFrom(value)))
+                    .header()
+                    .revision();
+            client.delete("k");
+
+            var undo = KvctlRun.of(
+                    List.of("--endpoints=" + place.endpoint(), "--command-timeout=60s", "undo", "--rev=" + revision));
+
+            assertThat(undo.code()).isEqualTo(1);
+            assertThat(undo.err()).contains("do not compact beyond revision " + revision);
+        }
+    }
 
     @Test
     @Timeout(120)

@@ -91,10 +91,15 @@ final class UndoCommand extends Subcommand implements Callable<Integer> {
             var done = count(Outcome.RESTORED) == 0 || isDryRun
                     ? ""
                     : " (keys written back so far: " + count(Outcome.RESTORED) + ")";
+            // The usual remedy for a full store would destroy what the user wants back.
+            var warning = reason.contains("database space exceeded")
+                    ? "; raise the quota or enlarge the disk, but do not compact beyond revision " + revision
+                    : "";
             tell(
                     reason.contains("has been compacted")
                             ? compacted(client, range) + done
-                            : reason + done + "; when this is fixed, run the command again with --until=" + last);
+                            : reason + done + warning + "; when this is fixed, run the command again with --until="
+                                    + last);
             return 1;
         }
         summarize(last);
