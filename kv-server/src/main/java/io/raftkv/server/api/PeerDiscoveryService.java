@@ -18,6 +18,8 @@ import io.raftkv.server.proto.ClockAnswer;
 import io.raftkv.server.proto.ClockRequest;
 import io.raftkv.server.proto.DismissAnswer;
 import io.raftkv.server.proto.DismissRequest;
+import io.raftkv.server.proto.LeaseTimeAnswer;
+import io.raftkv.server.proto.LeaseTimeRequest;
 import io.raftkv.server.proto.MembersAnswer;
 import io.raftkv.server.proto.MembersRequest;
 import io.raftkv.server.proto.NewcomerAnswer;
@@ -74,8 +76,10 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     private final ClusterIdentity identity;
     private final LongSupplier clock;
 
-    /** By the cluster id of their keyspace. */
+    /** By the cluster id of their keyspace, like the next field. */
     private final Map<Long, Hashed> hashes = new ConcurrentHashMap<>();
+
+    private final Map<Long, LongFunction<CompletableFuture<Long>>> leaseTimes = new ConcurrentHashMap<>();
 
     private volatile boolean isFounding;
     private volatile @Nullable Parts parts;
@@ -118,6 +122,12 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
     public AutoCloseable offerHashes(long clusterId, long memberId, LongFunction<CompletableFuture<KvHash>> hash) {
         hashes.put(clusterId, new Hashed(memberId, hash));
         return () -> hashes.remove(clusterId);
+    }
+
+    /** Tells the remaining seconds of a keyspace's leases, by their ids, until the result is closed. */
+    public AutoCloseable offerLeaseTimes(long clusterId, LongFunction<CompletableFuture<Long>> secondsLeft) {
+        leaseTimes.put(clusterId, secondsLeft);
+        return () -> leaseTimes.remove(clusterId);
     }
 
     /** From now on, changes the members at the request of other servers. */
@@ -284,6 +294,19 @@ public final class PeerDiscoveryService extends PeerDiscoveryGrpc.PeerDiscoveryI
                         .setRevision(hash.revision())
                         .setCompactedRevision(hash.compactedRevision())
                         .build(),
+                observer);
+    }
+
+    @Override
+    public void leaseTime(LeaseTimeRequest request, StreamObserver<LeaseTimeAnswer> observer) {
+        var secondsLeft = leaseTimes.get(request.getClusterId());
+        if (secondsLeft == null) {
+            refuse(observer);
+            return;
+        }
+        Responses.send(
+                secondsLeft.apply(request.getLease()),
+                seconds -> LeaseTimeAnswer.newBuilder().setSecondsLeft(seconds).build(),
                 observer);
     }
 

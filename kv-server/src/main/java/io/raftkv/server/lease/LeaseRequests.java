@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Processes client requests about leases, on any member. Independent of gRPC. All methods return immediately.
@@ -43,6 +44,9 @@ public final class LeaseRequests {
     private final Renewals renewals;
     private final RandomGenerator random;
     private final long minTtl;
+
+    /** Null if this member has only its own clock. */
+    private volatile @Nullable PeerLeaseTime peers;
 
     /**
      * Creates the service for this member's cluster.
@@ -109,8 +113,39 @@ public final class LeaseRequests {
                 .thenCompose(permitted -> onceKnown(() -> renewals.renew(id, caller)));
     }
 
-    /** The remaining time of a lease and, if requested, its keys, which the caller then needs permission to read. */
+    /** From now on, asks the leader for the remaining time of a lease. */
+    public void askLeaderWith(PeerLeaseTime newPeers) {
+        peers = newPeers;
+    }
+
+    /**
+     * The remaining time of a lease and, if requested, its keys, which the caller then needs permission to read. The time is
+     * the leader's, because a member that was down or cut off has begun to count late, and would promise too much. If the
+     * leader does not tell it, such as one of an earlier release, it is this member's.
+     */
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(
+            LeaseTimeToLiveRequest request, Caller caller, ResponseLimit room) {
+        return ownTimeToLive(request, caller, room).thenCompose(own -> {
+            var others = peers;
+            long leader = lessor.otherLeader();
+            if (others == null || leader == 0 || own.getTTL() == NOTHING_LEFT) {
+                return CompletableFuture.completedFuture(own);
+            }
+            return others.secondsLeft(leader, request.getID())
+                    .handle((seconds, noAnswer) ->
+                            noAnswer == null ? own.toBuilder().setTTL(seconds).build() : own);
+        });
+    }
+
+    /** The remaining seconds of a lease by this member's clock, after a linearizable read; 0 if it has ended. */
+    public CompletableFuture<Long> ownSecondsLeft(long id) {
+        return replicated.read(() -> {
+            var lease = store.leases().find(id);
+            return lease == null ? 0 : lessor.secondsLeft(lease);
+        });
+    }
+
+    private CompletableFuture<LeaseTimeToLiveResponse> ownTimeToLive(
             LeaseTimeToLiveRequest request, Caller caller, ResponseLimit room) {
         return replicated.read(() -> {
             var response = LeaseTimeToLiveResponse.newBuilder()

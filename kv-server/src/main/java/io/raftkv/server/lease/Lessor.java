@@ -111,6 +111,12 @@ public final class Lessor implements LeaseListener, AutoCloseable {
                 : Math.max(0, (counted.end() - clock.now()) / NANOS_PER_SECOND);
     }
 
+    /** The member whose clock ends the leases; 0 if that is this one, or unknown. Thread-safe. */
+    long otherLeader() {
+        var current = status.get();
+        return current.leader() == current.self() ? 0 : current.leader();
+    }
+
     @Override
     public void recorded(StoredLease lease) {
         tell(() -> count(lease));

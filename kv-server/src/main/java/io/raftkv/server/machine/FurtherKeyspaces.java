@@ -42,6 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The keyspaces besides the first, as far as they concern this machine: the routes to them, the control plane, and what
@@ -203,8 +204,26 @@ public final class FurtherKeyspaces {
         add(replica, launch.keyspace().group());
         parts.add(() -> remove(replica));
         parts.add(health.include(name, replica));
-        parts.add(local.serve(replica.serve()));
+        var served = replica.serve();
+        parts.add(shareLeaseTimes(
+                replica, server -> machineOf(server, replica.node().status())));
+        parts.add(local.serve(served));
         return replica.node();
+    }
+
+    /** Lets a replica ask its leader for the time of leases, and answer others until the result is closed. */
+    private AutoCloseable shareLeaseTimes(Replica replica, LongUnaryOperator machineOfServer) {
+        long clusterId = replica.settings().clusterId();
+        replica.leases()
+                .askLeaderWith(
+                        (server, lease) -> forwarder.leaseTime(machineOfServer.applyAsLong(server), clusterId, lease));
+        return machine.discovery().offerLeaseTimes(clusterId, replica.leases()::ownSecondsLeft);
+    }
+
+    /** The machine of a hosted replica; 0 if the replica is no member. */
+    private static long machineOf(long server, RaftStatus status) {
+        var address = status.configuration().addresses().get(server);
+        return address == null ? 0 : RaftHost.hostAt(address);
     }
 
     /** A hosted replica has no thread of its own. */
@@ -246,6 +265,7 @@ public final class FurtherKeyspaces {
 
     /** The routes to all keyspaces. */
     public Routes routes(ServedKeyspace ofFirst) {
+        var unused = shareLeaseTimes(first.replica(), LongUnaryOperator.identity()); // for as long as the server runs
         return new Routes(machine.config().keyspaces().domain(), ofFirst, table, local, forwarder, machine.observer());
     }
 

@@ -11,6 +11,7 @@ import io.raftkv.server.config.Url;
 import io.raftkv.server.keyspace.FirstKeyspace;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.kv.SpaceQuota;
+import io.raftkv.server.lease.LeaseRequests;
 import io.raftkv.server.lifecycle.AfterWrites;
 import io.raftkv.server.members.ClusterVersion;
 import io.raftkv.server.members.MemberChanges;
@@ -253,6 +254,11 @@ public final class Replica {
     /** Processes the requests of this member itself, without any check of a caller. */
     public ReplicatedStore requests() {
         return requests;
+    }
+
+    /** May be called only after {@link #serve}. */
+    public LeaseRequests leases() {
+        return services.leases();
     }
 
     public MemberDirectory members() {

@@ -63,6 +63,9 @@ public final class ReplicaServices {
     private final SessionService sessions;
     private final MaintenanceService maintenance;
 
+    /** Null until the services are open. */
+    private volatile @Nullable LeaseRequests leases;
+
     /** Prepares the checks. No client is served before {@code firstUsers} is there. */
     ReplicaServices(
             Replica replica,
@@ -161,13 +164,13 @@ public final class ReplicaServices {
     private List<BindableService> aboutTheData() {
         var requests = replica.requests();
         var watches = watches();
-        var leases = leases();
-        var waiters = new Waiters(new WaitQueue(requests, watches), leases);
+        leases = openLeases();
+        var waiters = new Waiters(new WaitQueue(requests, watches), leases());
         return List.of(
                 new KvService(requests, settings.streams().rangePartBytes()),
                 sessions,
                 new WatchService(watches),
-                new LeaseService(leases, replica.store()::header),
+                new LeaseService(leases(), replica.store()::header),
                 new LockService(waiters, requests, headers),
                 new ElectionService(waiters, headers),
                 new AuthService(
@@ -195,7 +198,11 @@ public final class ReplicaServices {
         return watches;
     }
 
-    private LeaseRequests leases() {
+    LeaseRequests leases() {
+        return Objects.requireNonNull(leases, "the services are not open");
+    }
+
+    private LeaseRequests openLeases() {
         var lessor = resources
                 .lifecycle()
                 .add(new Lessor(

@@ -12,8 +12,11 @@ import io.raftkv.server.api.admission.OpenCalls;
 import io.raftkv.server.catalog.Keyspace;
 import io.raftkv.server.observe.HttpAnswer;
 import io.raftkv.server.proto.ForwardingGrpc;
+import io.raftkv.server.proto.LeaseTimeAnswer;
+import io.raftkv.server.proto.LeaseTimeRequest;
 import io.raftkv.server.proto.PageAnswer;
 import io.raftkv.server.proto.PageRequest;
+import io.raftkv.server.proto.PeerDiscoveryGrpc;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -118,6 +121,36 @@ public final class Forwarder implements AutoCloseable {
         return answer;
     }
 
+    /** Asks a machine for the remaining seconds of a lease in a keyspace. Fails if it does not answer in time. */
+    public CompletableFuture<Long> leaseTime(long machine, long clusterId, long lease) {
+        var urls = table.addressesOf(machine);
+        if (urls.isEmpty()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("that machine is no member"));
+        }
+        var request = LeaseTimeRequest.newBuilder()
+                .setClusterId(clusterId)
+                .setLease(lease)
+                .build();
+        var answer = new CompletableFuture<Long>();
+        PeerDiscoveryGrpc.newStub(channelTo(urls.getFirst()))
+                .withDeadlineAfter(patience)
+                .leaseTime(request, new StreamObserver<>() {
+                    @Override
+                    public void onNext(LeaseTimeAnswer time) {
+                        answer.complete(time.getSecondsLeft());
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        answer.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        return answer;
+    }
+
     private void askForPage(PageRequest request, Search search, CompletableFuture<HttpAnswer> answer) {
         search.next(
                 channel -> ForwardingGrpc.newStub(channel)
@@ -181,6 +214,12 @@ public final class Forwarder implements AutoCloseable {
 
     /** The connection to a machine; null if there is none yet, in which case one is being opened. */
     private @Nullable ManagedChannel connected(String url) {
+        var channel = channelTo(url);
+        return channel.getState(/* requestConnection= */ false) == ConnectivityState.READY ? channel : null;
+    }
+
+    /** The channel to a machine, which connects unless it is connected. */
+    private ManagedChannel channelTo(String url) {
         if (!links.containsKey(url)) {
             forgetFormerMachines(); // this may be the new URL of a known machine
         }
@@ -195,7 +234,7 @@ public final class Forwarder implements AutoCloseable {
             link.resetAt().set(clock.getAsLong());
             link.channel().resetConnectBackoff();
         }
-        return state == ConnectivityState.READY ? link.channel() : null;
+        return link.channel();
     }
 
     /** Closes the connections to URLs that no machine has any more, once their calls have ended. Does not block. */

@@ -105,7 +105,7 @@ public final class RoutingTable {
                 .toList();
     }
 
-    private List<String> addressesOf(long machine) {
+    List<String> addressesOf(long machine) {
         return PeerUrls.split(node.status().configuration().addresses().getOrDefault(machine, ""));
     }
 
