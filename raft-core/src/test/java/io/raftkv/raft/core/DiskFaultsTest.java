@@ -13,6 +13,20 @@ class DiskFaultsTest {
 
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
 
+    @Safety
+    @Test
+    void rejectionAcknowledgesNothingBecauseItsEntriesMayNotBeDurable() { // P Figure 2, rules for leaders
+        Solo leader = Solo.leader();
+        leader.commitAll();
+        leader.propose();
+        leader.propose();
+        leader.acknowledge(1, 3);
+        long term = leader.raft().currentTerm();
+        leader.receive(new AppendEntriesResponse.Rejected(2, 1, term, 0, 3, new LogPosition(2, term)));
+        leader.acknowledge(3, 1);
+        assertThat(leader.raft().log().commitIndex()).isEqualTo(1);
+    }
+
     @Test
     void leaderStaysWhileItsDiskAnswersHoweverMuchWaitsForIt() {
         Solo leader = Solo.leader();

@@ -91,6 +91,21 @@ class JointConsensusTest {
         assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
     }
 
+    @Test
+    void preCandidateInAJointConfigurationNeedsThePromisesOfBothMajorities() { // P 6, D 9.6
+        var joint = Configuration.of(1L, 4L, 5L).jointWith(Configuration.of(1L, 2L, 3L));
+        Solo server = Solo.follower();
+        var entries = List.of(LogEntry.configuration(1, 1, 0, 0, joint));
+        server.receive(new AppendEntries(2, 1, 1, LogPosition.ORIGIN, entries, 0, 0));
+        server.pass(Solo.ELECTION_TIMEOUT.multipliedBy(3));
+        for (long voter : List.of(1L, 4L, 5L)) {
+            server.receive(new PreVoteResponse(voter, 1, 1, true));
+        }
+        assertThat(server.raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+        server.receive(new PreVoteResponse(2, 1, 1, true));
+        assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
+    }
+
     @Safety
     @Test
     void truncationUndoesAllConfigurationsAmongTheDeletedEntries() { // P 6

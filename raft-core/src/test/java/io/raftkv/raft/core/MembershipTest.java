@@ -166,6 +166,19 @@ class MembershipTest {
         assertRefused(cluster, 2, Refusal.LEADER_NOT_READY, MembershipChange.of(new Step.Remove(3)));
     }
 
+    @Safety
+    @Test
+    void responsesThatCommitNothingDoNotLetANewLeaderChangeTheMembers() { // single-server-change
+        var cluster = Cluster.of(3);
+        cluster.elect(1);
+        cluster.beginCampaign(2);
+        cluster.settleUntil(() -> cluster.server(2).isLeader());
+        long term = cluster.server(2).currentTerm();
+        cluster.lose(message -> message instanceof AppendEntries);
+        cluster.give(2, new Input.MessageReceived(new AppendEntriesResponse.Accepted(1, 2, term, 0, 1)));
+        assertRefused(cluster, 2, Refusal.LEADER_NOT_READY, MembershipChange.of(new Step.Remove(3)));
+    }
+
     @Test
     void changeThatDoesNotFitIsRefused() {
         var cluster = Cluster.of(3);

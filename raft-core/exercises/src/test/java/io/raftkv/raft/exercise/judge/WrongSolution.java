@@ -120,6 +120,13 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
             COMMITS_BEFORE_IT_RECONCILES,
             of(
                     "log-matching",
+                    "sets matchIndex from a rejection",
+                    "Peer.reject",
+                    "matchIndex",
+                    "replication = replication.rejected(Math.max(lastCommon, matchIndex) + 1);",
+                    "matchIndex = Math.max(lastCommon, matchIndex); replication = replication.rejected(matchIndex + 1);"),
+            of(
+                    "log-matching",
                     "resets the election timer only for requests that it accepts",
                     "Follower.onAppendEntries",
                     "whenever it hears from its leader",
@@ -265,6 +272,13 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "boolean upToDate = true;"),
             of(
                     "pre-vote",
+                    "counts the promised votes without regard to a joint configuration",
+                    "PreCandidate.onPreVoteResponse",
+                    "exactly when a majority would vote for it",
+                    "raft.configuration().isMajority(votesPromised::contains)",
+                    "votesPromised.size() > raft.configuration().voters().size() / 2"),
+            of(
+                    "pre-vote",
                     "says yes while it hears from a leader",
                     "Raft.isDisruptive",
                     "hears from a working leader",
@@ -328,6 +342,13 @@ record WrongSolution(String exercise, String misunderstanding, String method, St
                     "MembershipChanges.begin",
                     "begins with the joint configuration",
                     Mistakes.NO_JOINT_CONFIGURATION),
+            of(
+                    "members",
+                    "lets a new leader change the members before it has committed an entry of its term",
+                    "MembershipChanges.advance",
+                    "takes the next step of a change only when",
+                    "case ELECTED -> leader.hasCommittedInItsTerm(raft);",
+                    "case ELECTED -> raft.log().commitIndex() >= raft.log().configuration().index();"),
             of(
                     "members",
                     "keeps a configuration whose entry was deleted",
