@@ -1,7 +1,8 @@
 /** The task that the reader has chosen: its text, a question to answer before trying, and whether the goal is reached. */
 class Lesson {
     /** {@code announce} has a screen reader say a text. */
-    constructor(root, play, player, open, announce) {
+    constructor(root, play, player, mistakes, open, announce) {
+        this.mistakes = mistakes;
         this.player = player;
         this.root = root;
         this.play = play;
@@ -65,13 +66,18 @@ class Lesson {
                     this.show();
                     this.root.querySelector(".hint").scrollIntoView({block: "nearest"});
                 }),
-                !this.isDone && button("show", this.isShowing ? "Show me the next step" : "Show me", () => this.showMe()),
+                !this.isDone && this.hasSolution && button("show", this.isShowing ? "Show me the next step" : "Show me", () => this.showMe()),
                 this.isDone && this.doneAt < this.play.at && !this.chosen.isRecorded
                     && button("moment", "Show me the moment", () => this.play.goTo(this.doneAt)),
                 button("again", "From the beginning", () => this.open(this.chosen.id)),
                 this.isDone && next && button("next-lesson", `Next: ${next.title}`, () => this.open(next.id))),
             this.isDone && !next && el("p", {}, "This was the last lesson about Raft. Go on with ",
                 theoryLink("Distributed data, step by step"), "."));
+    }
+
+    /** A page with a student's core has no planted mistakes. */
+    get hasSolution() {
+        return !this.chosen.mistake || Boolean(this.mistakes.find(this.chosen.mistake));
     }
 
     /** Whether the run on the time line is the solution, and has steps left. */

@@ -1,13 +1,20 @@
 /**
  * Tasks for the reader, from nothing to what is hard to believe. Each begins with a run, and knows when its goal is reached.
  * The actions of the solution lead there, in a core with the mistake if one is named; the tests play them. Some answer
- * what is often asked, in the words of {@code asked}.
+ * what is often asked, in the words of {@code asked}. No goal depends on the rules of a step, because a student's core need
+ * not name them.
  */
 const leaders = view => view.servers.filter(server => server.role === "LEADER");
 const serverIn = (view, id) => view.servers.find(server => server.id === id);
-const fires = (view, ...names) => view.steps.some(step => names.some(name => step.rules.includes(name)));
 const majority = view => Math.floor(view.servers.length / 2) + 1;
 const hasEntry = (server, entry) => server.log.some(other => other.index === entry.index && other.term === entry.term);
+
+/** The steps in which a server has received a request of this kind. */
+const receipts = (view, kind) => view.steps.filter(({message}) => message?.kind === kind && message.yes === undefined);
+
+/** The entries that a follower has just deleted at its leader's request. */
+const deletedEntries = (view, play) => receipts(view, "AppendEntries").flatMap(({server}) =>
+    serverIn(play.views[play.at - 1], server).log.filter(entry => !hasEntry(serverIn(view, server), entry)));
 
 /** Three servers, which S2 leads. All messages have arrived. */
 const ELECTED = "3.t2.d1.d2.d4.d5.d6.d7.d9.d10.d11.d12.d14.d15.d16.d17.d18.d19";
@@ -143,7 +150,10 @@ const LESSONS = [
             right: 1,
             because: "S1 compares the logs. S3's log is behind, so S3 might lack a committed entry.",
         },
-        isDone: view => fires(view, "REFUSE_PROMISE", "DENY_OLD_LOG"),
+        isDone: view => receipts(view, "RequestVote").some(({server, message}) => {
+            const voter = serverIn(view, server);
+            return message.from === 3 && message.term === voter.term && voter.votedFor === 0;
+        }),
         insight: "A committed entry is on a majority, and a leader needs votes from a majority. At least one server is in both, and it refuses.",
         hint: "Let the timer of S3 run out, and its message arrive at S1.",
         solution: "t3.d21",
@@ -160,7 +170,7 @@ const LESSONS = [
             right: 1,
             because: "A server that sees a higher term becomes a follower, even if it is a healthy leader.",
         },
-        isDone: view => leaders(view).length === 0 && fires(view, "HIGHER_TERM"),
+        isDone: view => leaders(view).length === 0 && serverIn(view, 2).term > 1,
         insight: "Nothing was wrong with S2, but clients must now wait for an election. The next lesson prevents this.",
         hint: "Click the timer of S2, and deliver all messages.",
         solution: "t2.d28.d29",
@@ -196,7 +206,7 @@ const LESSONS = [
             right: 1,
             because: "It was never committed, and no client was told that it was. The leader's log decides.",
         },
-        isDone: view => fires(view, "APPEND_ENTRIES_3"),
+        isDone: (view, play) => deletedEntries(view, play).length > 0,
         insight: "Only a follower deletes entries, and only those that conflict with the leader's. A leader never deletes anything.",
         hint: "Open ⋯ at S2 and connect it with all. Then let the next heartbeat of S3 run out, and all messages arrive.",
         solution: "j1-2.j2-3.t3.d37.d38.d39.d40.d41.d42",
@@ -292,8 +302,9 @@ const LESSONS = [
         },
         isDone: (view, play) => {
             const granted = new Map();
-            return play.views.slice(0, play.at + 1).some(({steps}) => steps.some(step => {
-                if (!step.rules.includes("GRANT_VOTE")) {
+            return play.views.slice(0, play.at + 1).some(past => receipts(past, "RequestVote").some(step => {
+                const {term, votedFor} = serverIn(past, step.server);
+                if (term !== step.message.term || votedFor !== step.message.from) {
                     return false;
                 }
                 const key = `${step.server} ${step.message.term}`;
@@ -319,13 +330,9 @@ const LESSONS = [
             because: "A leader counts copies only of entries of its own term. Earlier entries are committed together with them.",
         },
         isDone: (view, play) => {
-            if (!fires(view, "APPEND_ENTRIES_3")) {
-                return false;
-            }
             const earlier = play.views.slice(0, play.at);
-            return earlier.at(-1).servers.some(server => server.log
-                .filter(entry => entry.type === "COMMAND" && !hasEntry(serverIn(view, server.id), entry))
-                .some(entry => earlier.some(past => past.servers.filter(other => hasEntry(other, entry)).length >= majority(past))));
+            return deletedEntries(view, play).some(entry => entry.type === "COMMAND"
+                && earlier.some(past => past.servers.filter(other => hasEntry(other, entry)).length >= majority(past)));
         },
         insight: "Had the leader committed the entry by counting its copies, a committed entry would be lost now.",
         hint: [
@@ -349,7 +356,8 @@ const LESSONS = [
             right: 1,
             because: "A snapshot contains the state of the state machine, and replaces all entries up to its last one.",
         },
-        isDone: view => fires(view, "INSTALL_SNAPSHOT"),
+        isDone: view => receipts(view, "InstallSnapshot")
+            .some(({server, message}) => serverIn(view, server).snapshot === message.fields.lastIncludedIndex),
         insight: "S3 has discarded its log and continues after the snapshot. It never saw the entries, and has their effect.",
         hint: "⋯ at S3: connect with all. Let the heartbeat timer of S2 run out, and deliver all.",
         solution: "j1-3.j2-3.t2.d30.d31.d32.d33.d34.d36.t2.d37.d38.d39.d40",
@@ -366,7 +374,7 @@ const LESSONS = [
             right: 1,
             because: "Messages arrive at different times. Two majorities could exist side by side, one of the old members and one of the new.",
         },
-        isDone: view => serverIn(view, 4)?.isVoter === true && fires(view, "LEAVE_JOINT"),
+        isDone: view => serverIn(view, 4)?.isVoter === true && leaders(view).some(leader => leader.voters > 3 && !leader.isJoint),
         insight: "Between the old and the new members, the leader needs a majority of both (C_old,new). Only then does it change to the new ones.",
         hint: "⋯ at the leader: add a new server. Then deliver all.",
         solution: "a2-4.d20.d21.d22.d24.d25.d26.d27.d28.d29.d30.d31.d32.d33.d34.d35.d36.d37.d38.d39.d41.d42.d43.d44.d45.d46.d48.d49.d50.d51.d52.d53.d54.d55.d56",

@@ -42,7 +42,7 @@ const network = new Network(byId("network"), play);
 const logs = new Logs(byId("logs"));
 const why = new Why(
     byId("why"), play, JSON.parse(raftCores[""].rules()), new Source(json("code")), mistakes, openLesson);
-const lesson = new Lesson(byId("task"), play, player, openLesson, announce);
+const lesson = new Lesson(byId("task"), play, player, mistakes, openLesson, announce);
 const timeline = new Timeline(byId("timeline"), play, player);
 const recordings = new RecordingFiles(json("recordings"), {
     button: byId("open"),

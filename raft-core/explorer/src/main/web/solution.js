@@ -45,7 +45,8 @@ class Solution {
         trial.begin(size, mistake, actions);
         for (const move of moves) {
             const message = trial.view.messages.find(sent => Solution.describe(sent) === move.slice(1));
-            if (reaches(message ? move[0] + message.number : move)) {
+            const isMissing = !message && move[1] === " ";
+            if (!isMissing && reaches(message ? move[0] + message.number : move)) {
                 return true;
             }
         }

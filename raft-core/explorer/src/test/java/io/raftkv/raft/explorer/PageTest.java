@@ -182,6 +182,19 @@ class PageTest {
                 })()""")).isEmpty();
     }
 
+    /** The core of a student need not call {@code fired}. */
+    @Test
+    void goalsAreReachedAlthoughTheCoreNamesNoRules() throws IOException {
+        assertThat(browser.evaluate("""
+                LESSONS.filter(lesson => !lesson.isRecorded).filter(lesson => {
+                    const {run, given} = new Solution(lesson);
+                    const trial = new Play();
+                    trial.begin(run.size, run.mistake, run.actions);
+                    trial.views.forEach(view => view.steps.forEach(step => step.rules = []));
+                    return !trial.views.some((view, at) => at >= given && lesson.isDone(view, Object.assign(trial, {at})));
+                }).map(lesson => lesson.id).join()""")).isEmpty();
+    }
+
     @Test
     void showMeReachesEachGoalWhateverTheReaderDidBefore() throws IOException {
         assertThat(browser.evaluate("""

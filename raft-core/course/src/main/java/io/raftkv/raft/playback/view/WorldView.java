@@ -102,6 +102,7 @@ final class WorldView {
         view.put("timer", (raft.nextDeadline() - world.now()) / NANOS_PER_MILLI);
         view.put("isHandingOver", raft.isHandingOver());
         view.put("voters", raft.configuration().voters().size());
+        view.put("isJoint", raft.configuration().isJoint());
         view.put("isMember", raft.configuration().contains(server.id()));
         view.put("isVoter", raft.configuration().isVoter(server.id()));
         view.put(
