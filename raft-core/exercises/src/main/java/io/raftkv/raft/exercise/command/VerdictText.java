@@ -38,7 +38,7 @@ final class VerdictText {
                     case Verdict.Failed failed -> {
                         String rule = failed.inquiry().explain().rule();
                         yield failed.kind().text() + ": " + failed.promise()
-                                + (rule.isEmpty() ? "" : "; rule: " + rule);
+                                + (rule.isEmpty() ? "" : "; rule: " + rule) + "; but " + failed.what();
                     }
                 });
     }

@@ -62,6 +62,7 @@ public final class Camera {
             return trial.get();
         } finally {
             take = null;
+            linesInStep = 0;
         }
     }
 
@@ -160,6 +161,8 @@ public final class Camera {
             throw failedCheck;
         } catch (RuntimeException | Error thrown) {
             throw new Crash(describe(thrown));
+        } finally {
+            linesInStep = 0; // describing the server runs lines of the core, too
         }
         requireRole(raft);
         if (effects.messages().size() + effects.messagesWhenDurable().size() > MAX_MESSAGES) {
@@ -178,6 +181,9 @@ public final class Camera {
 
     /** An exception, and the lines of the core that led to it. */
     static String describe(Throwable thrown) {
+        if (thrown instanceof ExceptionInInitializerError && thrown.getCause() != null) {
+            return describe(thrown.getCause());
+        }
         String message = thrown.getMessage() == null ? "" : " (" + thrown.getMessage() + ")";
         return "it throws " + thrown.getClass().getSimpleName() + message + placeOf(thrown);
     }

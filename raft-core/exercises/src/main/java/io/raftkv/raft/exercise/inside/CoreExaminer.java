@@ -153,6 +153,15 @@ public final class CoreExaminer implements Examiner {
     @Override
     public Optional<Failure> search(Search search, boolean hasPreVote) {
         Camera.beginTrial();
+        try {
+            return searchStates(search, hasPreVote);
+        } catch (RuntimeException | Error atAStart) { // no guard watches a constructor or a static initializer
+            return Optional.of(
+                    new Failure(Optional.empty(), Symptom.CRASH, "", "a server stops: " + Camera.describe(atAStart)));
+        }
+    }
+
+    private Optional<Failure> searchStates(Search search, boolean hasPreVote) {
         return new StateSpace(search.bounds(), elections(hasPreVote))
                 .lookingAhead()
                 .search(progress -> progress.steps() < search.events())
@@ -182,7 +191,7 @@ public final class CoreExaminer implements Examiner {
                 }
             }
             return Optional.empty();
-        } catch (RuntimeException thrown) {
+        } catch (RuntimeException | Error thrown) {
             var trial = trialOf(size, shortened(newRun, actions, thrown), hasPreVote);
             return run(trial).or(() -> Optional.of(failure(trial, thrown)));
         }
@@ -226,7 +235,7 @@ public final class CoreExaminer implements Examiner {
             scripted = new ScriptedRun(script, elections(hasPreVote));
             scripted.play();
             return Optional.empty();
-        } catch (RuntimeException | AssertionError thrown) {
+        } catch (RuntimeException | Error thrown) {
             if (scripted == null || !isWanted.test(thrown)) {
                 return Optional.empty(); // a server that cannot even start fails every test
             }
@@ -245,7 +254,7 @@ public final class CoreExaminer implements Examiner {
         Camera.beginTrial();
         try {
             return Shortening.of(newRun, actions);
-        } catch (RuntimeException otherBug) {
+        } catch (RuntimeException | Error otherBug) {
             return actions;
         }
     }

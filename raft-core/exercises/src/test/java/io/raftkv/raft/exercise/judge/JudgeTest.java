@@ -1,5 +1,7 @@
 package io.raftkv.raft.exercise.judge;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.raftkv.raft.mistake.Replacement.ofCore;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -228,6 +230,21 @@ class JudgeTest {
                 "while (response.voteGranted()) { try { while (response.voteGranted()) {} } catch (Throwable t) {} }";
 
         assertThat(failed(checkCounting(loop)).what()).contains("endless loop");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            boolean free = | while (votedFor == 0) { try { log.last(); } catch (Exception e) {} } boolean free = | endless loop
+            public final class Raft { | public final class Raft { static final int Z = Integer.parseInt("x"); | NumberFormatException
+            votedFor = state.votedFor(); | if (true) throw new StackOverflowError(); | StackOverflowError
+            """)
+    void failureThatEscapesTheStepsStillGetsAVerdictAndAnExplanation(String old, String changed, String reason)
+            throws IOException {
+        var failed = failed(check(ELECTIONS, Core.ofProject().with(List.of(ofCore("core.Raft", old, changed)))));
+
+        assertThat(failed.what()).contains(reason, "Raft.java:");
+        assertThatNoException().isThrownBy(failed.inquiry()::explain);
+        assertThatNoException().isThrownBy(failed.inquiry()::harm);
     }
 
     @Test
