@@ -125,7 +125,8 @@ final class PlayServer implements AutoCloseable {
             return page();
         }
         if (wanted.equals(path + "lessons.html")) {
-            return Answer.text(404, "These lessons do not use your core. In raft-kv, run: jepsen-lite/bin/jepsen-lite lesson");
+            return Answer.text(
+                    404, "These lessons do not use your core. In raft-kv, run: jepsen-lite/bin/jepsen-lite lesson");
         }
         var question = QUESTION.matcher(new String(exchange.getRequestBody().readNBytes(MAX_QUESTION_BYTES), UTF_8));
         if (loaded == null || !question.matches()) {

@@ -37,8 +37,8 @@ final class VerdictText {
                     case Verdict.Unwritten unwritten -> textOf(unwritten);
                     case Verdict.Failed failed -> {
                         String rule = failed.inquiry().explain().rule();
-                        yield failed.kind().text() + ": " + failed.promise()
-                                + (rule.isEmpty() ? "" : "; rule: " + rule) + "; but " + failed.what();
+                        yield failed.kind().text() + ": " + failed.promise() + (rule.isEmpty() ? "" : "; rule: " + rule)
+                                + "; found: " + failed.what();
                     }
                 });
     }

@@ -182,7 +182,9 @@ public final class Camera {
     /** An exception, and the lines of the core that led to it. */
     static String describe(Throwable thrown) {
         if (thrown instanceof ExceptionInInitializerError && thrown.getCause() != null) {
-            return describe(thrown.getCause());
+            return thrown.getCause() instanceof Crash known
+                    ? String.valueOf(known.getMessage())
+                    : describe(thrown.getCause());
         }
         String message = thrown.getMessage() == null ? "" : " (" + thrown.getMessage() + ")";
         return "it throws " + thrown.getClass().getSimpleName() + message + placeOf(thrown);

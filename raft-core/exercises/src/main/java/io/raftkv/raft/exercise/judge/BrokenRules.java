@@ -149,7 +149,7 @@ final class BrokenRules {
             new Case(
                     "MembershipChanges.advance",
                     extra("appends|becomes"),
-                    "a leader takes the next step of a change only when the latest configuration is committed (P 6)"),
+                    "a leader takes the next step of a change only when the latest configuration and an entry of its own term are committed (P 6)"),
             new Case("MembershipChanges.advance", missing("appends"), of(Rule.LEAVE_JOINT)),
             new Case("MembershipChanges.advance", missing("becomes"), of(Rule.LEAVE_CLUSTER)),
             new Case(

@@ -167,7 +167,7 @@ class ExerciseCommandTest {
         assertThat(result.out().lines().map(line -> List.of(line.split("\t")).get(1)))
                 .containsExactly("failed", "failed", "missing");
         assertThat(result.out())
-                .contains("the candidate's log is behind", "; but ", "Raft.java:")
+                .contains("the candidate's log is behind", "; found: ", "Raft.java:")
                 .doesNotContain("\u001b");
     }
 

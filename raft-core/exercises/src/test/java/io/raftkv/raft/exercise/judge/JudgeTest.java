@@ -1,9 +1,8 @@
 package io.raftkv.raft.exercise.judge;
 
-import static org.assertj.core.api.Assertions.assertThatNoException;
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.raftkv.raft.mistake.Replacement.ofCore;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.raftkv.raft.exercise.course.Core;
 import io.raftkv.raft.exercise.course.Course;
@@ -19,6 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Each check compiles a core, so a build tries only some. With {@code -Draftkv.exercises.all=true} it tries all. */
