@@ -170,7 +170,8 @@ const LESSONS = [
             right: 1,
             because: "A server that sees a higher term becomes a follower, even if it is a healthy leader.",
         },
-        isDone: view => leaders(view).length === 0 && serverIn(view, 2).term > 1,
+        isDone: (view, play) => leaders(view).length === 0 && serverIn(view, 2).term > 1
+            && serverIn(play.views[play.at - 1], 2).role === "LEADER",
         insight: "Nothing was wrong with S2, but clients must now wait for an election. The next lesson prevents this.",
         hint: "Click the timer of S2, and deliver all messages.",
         solution: "t2.d28.d29",

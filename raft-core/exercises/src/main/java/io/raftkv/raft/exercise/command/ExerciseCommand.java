@@ -332,6 +332,8 @@ public final class ExerciseCommand {
                 line = (verdict instanceof Verdict.Passed ? "passed\t" : "failed\t") + VerdictText.inShort(verdict);
             } catch (Unusable | IOException trouble) {
                 line = "missing\t" + reason(trouble);
+            } catch (RuntimeException | Error escaped) { // the other students still need their lines
+                line = "failed\t" + VerdictText.oneLine("the judge cannot finish with this code: " + escaped);
             }
             out.println(VerdictText.oneLine(student.toString()) + "\t" + line);
             result = line.startsWith("passed") ? result : NOT_PASSED;

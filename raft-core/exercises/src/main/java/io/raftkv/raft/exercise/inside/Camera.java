@@ -84,9 +84,19 @@ public final class Camera {
         // The first crash leaves room for describing the state. If the core catches it, each line fails from the second
         // on.
         if (++linesInStep == MAX_LINES || linesInStep >= 2 * MAX_LINES) {
-            throw new Crash("it never finishes a step; look for an endless loop" + placeOf(new Throwable()));
+            // The count may run out some calls below the loop.
+            throw new Crash("it never finishes a step; look for an endless loop" + placeOf(new Throwable(), 6));
         }
         linesLeft--;
+    }
+
+    /** The student's core has caught something. It must not swallow what ends an endless loop or recursion. */
+    public static void caught(Throwable thrown) {
+        if (thrown instanceof Crash crash) {
+            throw crash;
+        } else if (thrown instanceof VirtualMachineError exhausted) {
+            throw exhausted;
+        }
     }
 
     /** Stands in for {@link System#out} and {@link System#err}. Only the run that fails may print. */
@@ -187,13 +197,13 @@ public final class Camera {
                     : describe(thrown.getCause());
         }
         String message = thrown.getMessage() == null ? "" : " (" + thrown.getMessage() + ")";
-        return "it throws " + thrown.getClass().getSimpleName() + message + placeOf(thrown);
+        return "it throws " + thrown.getClass().getSimpleName() + message + placeOf(thrown, 3);
     }
 
-    private static String placeOf(Throwable thrown) {
+    private static String placeOf(Throwable thrown, int frames) {
         String lines = Arrays.stream(thrown.getStackTrace())
                 .filter(frame -> frame.getClassName().startsWith(Raft.class.getPackageName()))
-                .limit(3)
+                .limit(frames)
                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                 .collect(Collectors.joining(", called from "));
         return lines.isEmpty() ? "" : " at " + lines;

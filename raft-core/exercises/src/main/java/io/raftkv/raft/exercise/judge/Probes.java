@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Handle;
@@ -21,6 +23,7 @@ import org.objectweb.asm.tree.LabelNode;
 import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Rewrites class files so that they report to {@code inside.Camera}. Tests, scenarios and searches are thus recorded in
@@ -62,7 +65,7 @@ final class Probes {
     static byte[] onEachLine(byte[] classFile) {
         ClassNode type = read(classFile);
         String file = type.sourceFile.replace(".java", "");
-        type.methods.forEach(method -> watchLines(file, method.instructions));
+        type.methods.forEach(method -> watchLines(file, method));
         return write(type);
     }
 
@@ -118,24 +121,36 @@ final class Probes {
         }
     }
 
-    private static void watchLines(String file, InsnList code) {
+    private static void watchLines(String file, MethodNode method) {
+        InsnList code = method.instructions;
+        Set<LabelNode> catches = method.tryCatchBlocks.stream()
+                .filter(block -> block.type != null) // the handler of a finally can cover itself
+                .map(block -> block.handler)
+                .collect(Collectors.toSet());
+        boolean isCatch = false;
         var passed = new HashSet<LabelNode>();
         int line = 0;
         boolean isNewLine = false;
         for (AbstractInsnNode node : code.toArray()) {
             if (node instanceof LabelNode label) {
                 passed.add(label);
+                isCatch |= catches.contains(label);
             } else if (node instanceof LineNumberNode number) {
                 line = number.line;
                 isNewLine = true;
             } else if (node.getOpcode() >= 0 && node.getOpcode() != Opcodes.NEW) { // frames refer to a NEW by its label
                 boolean closesLoop = node instanceof JumpInsnNode jump && passed.contains(jump.label);
+                if (isCatch) {
+                    code.insertBefore(node, new InsnNode(Opcodes.DUP));
+                    code.insertBefore(node, camera("caught", "(Ljava/lang/Throwable;)V"));
+                }
                 if (isNewLine || closesLoop) {
                     code.insertBefore(node, new LdcInsnNode(file));
                     code.insertBefore(node, new LdcInsnNode(line));
                     code.insertBefore(node, camera("line", "(Ljava/lang/String;I)V"));
                 }
                 isNewLine = false;
+                isCatch = false;
                 if (node instanceof FieldInsnNode field
                         && field.owner.equals("java/lang/System")
                         && field.desc.equals("Ljava/io/PrintStream;")) {

@@ -236,6 +236,7 @@ class JudgeTest {
     @CsvSource(delimiter = '|', textBlock = """
             boolean free = | while (votedFor == 0) { try { log.last(); } catch (Exception e) {} } boolean free = | endless loop
             public final class Raft { | public final class Raft { static final int Z = Integer.parseInt("x"); | NumberFormatException
+            boolean free = | new Object() { void spin() { try { spin(); } catch (Throwable e) { spin(); } } }.spin(); boolean free = | StackOverflowError
             votedFor = state.votedFor(); | if (true) throw new StackOverflowError(); | StackOverflowError
             """)
     void failureThatEscapesTheStepsStillGetsAVerdictAndAnExplanation(String old, String changed, String reason)
