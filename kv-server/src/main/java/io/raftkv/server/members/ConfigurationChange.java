@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Changes the Raft configuration. Waits while another change is in progress, and finds out the outcome of a change
- * whose leader was lost, for example because the change removed the leader.
+ * whose leader was lost.
  *
  * @param permission is asked before each attempt, and fails if the change must not be made
  */

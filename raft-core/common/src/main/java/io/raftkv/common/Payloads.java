@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 public final class Payloads {
     private Payloads() {}
 
-    /** A read-only copy of the bytes from the position to the limit. The original's position does not move. */
+    /** A copy of the bytes from the position to the limit. The original's position does not move. */
     public static ByteBuffer copyOf(ByteBuffer original) {
         byte[] bytes = new byte[original.remaining()];
         original.get(original.position(), bytes);
-        return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
+        return ByteBuffer.wrap(bytes);
     }
 }

@@ -57,8 +57,10 @@ final class ClientRequests<R> {
     private final PendingTransfer transfer;
     private boolean isRemoved;
 
-    /** The leader to which the latest requests were passed. */
-    private long askedLeader;
+    /** The last leader that could be given requests, and its term. */
+    private long lastLeader;
+
+    private long lastLeadersTerm;
 
     ClientRequests(
             RaftNodeConfig config, Raft raft, Environment environment, Applier<R> applier, Consumer<Input> step) {
@@ -165,7 +167,8 @@ final class ClientRequests<R> {
         if (reads.hasWaiting()) {
             step.accept(new Input.ReadRequested(reads.ask(now)));
         }
-        askedLeader = raft.leader();
+        lastLeader = raft.leader();
+        lastLeadersTerm = raft.currentTerm();
         changes.submit(proposals::nextNumber, step);
         return !ready.isEmpty() && proposals.held() > 0;
     }
@@ -207,11 +210,16 @@ final class ClientRequests<R> {
     void loseLeader() {
         proposals.loseLeader();
         reads.loseLeader();
-        // A leader that removes itself steps down before the others learn that this is committed. Its successor tells
-        // them.
-        if (raft.configuration().contains(askedLeader)) {
+        if (!hasRemovedLeaderHandedOver()) {
             changes.loseLeader();
         }
+    }
+
+    /** A leader that removes itself steps down before its followers learn that this is committed. Its successor tells them. */
+    private boolean hasRemovedLeaderHandedOver() {
+        return lastLeader != raft.self()
+                && !raft.configuration().contains(lastLeader)
+                && raft.currentTerm() > lastLeadersTerm;
     }
 
     /** Refused proposals may be tried again at once, because there may be a new leader. */

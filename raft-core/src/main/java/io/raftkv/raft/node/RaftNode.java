@@ -116,7 +116,8 @@ public final class RaftNode<R> implements AutoCloseable {
     public CompletableFuture<R> propose(ByteBuffer command, RequestObserver observer) {
         limit.check(command.remaining());
         var answer = new ObservedAnswer<R>(observer, countFailedProposal);
-        return submit(new ClientRequests.Arrival.OfProposal<>(Payloads.copyOf(command), answer), answer);
+        var payload = Payloads.copyOf(command).asReadOnlyBuffer();
+        return submit(new ClientRequests.Arrival.OfProposal<>(payload, answer), answer);
     }
 
     /**

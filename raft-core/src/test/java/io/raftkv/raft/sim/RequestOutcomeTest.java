@@ -6,6 +6,7 @@ import io.raftkv.raft.core.MembershipChange;
 import io.raftkv.raft.node.RaftException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,21 @@ class RequestOutcomeTest {
         simulation.runUntil(change::isDone, PATIENCE);
 
         assertThat(change.join().voters()).hasSize(2).doesNotContain(leader);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void serverThatIsCutOffDuringTheRemovalOfTheLeaderDoesNotWaitForTheTimeout(boolean isLeader) {
+        long asked = isLeader ? leader : leader % 3 + 1;
+        var node = cluster.node(asked);
+        var change = node.changeMembers(MembershipChange.of(new MembershipChange.Step.Remove(leader)));
+        simulation.runUntil(() -> !node.raft().configuration().contains(leader), PATIENCE);
+        LongStream.rangeClosed(1, 3)
+                .filter(other -> other != asked)
+                .forEach(other -> cluster.network().cut(List.of(new Link(asked, other), new Link(other, asked))));
+        simulation.runUntil(change::isDone, PATIENCE);
+
+        assertThat(change.exceptionNow()).hasMessageContaining("the leader was lost");
     }
 
     @Test

@@ -27,8 +27,8 @@ interface Contender extends AutoCloseable {
     /**
      * Proposes an entry without blocking; this member must be the leader.
      *
-     * @param payload the bytes from its position to its limit; must not be changed afterwards, because no library
-     *     copies it
+     * @param payload the bytes from its position to its limit; must not be changed afterwards, because not every
+     *     library copies it
      */
     void propose(ByteBuffer payload, Answer answer);
 
