@@ -146,6 +146,7 @@ public final class KvServer implements AutoCloseable {
         monitoring.watchPeers(machine, node);
         var further = new FurtherKeyspaces(machine, first, local, parts);
         var routes = further.routes(first.serve(further.service(), pages(first, further.health(), machine)));
+        parts.add(further.shareLeaseTimesOfFirst());
         waitingPorts.close();
         parts.add(ClientPorts.open(config, routes, budget));
         logStart(config, identity, node);

@@ -37,10 +37,12 @@ class LeaseTimeIT {
             leases.forEach((keyspace, id) -> {
                 await().until(() ->
                         cluster.kvctl(3, "--keyspace=" + keyspace + " get a").code() == 0);
-                var before = mostLeft(cluster, keyspace, id, 1, 2);
-                var answer = mostLeft(cluster, keyspace, id, 3);
-                var after = mostLeft(cluster, keyspace, id, 1, 2); // a new leader may have added time
-                assertThat(answer).as(keyspace).isLessThanOrEqualTo(before.compareTo(after) > 0 ? before : after);
+                // Repeated, because a new leader adds time. A member's own count would stay too high until the lease
+                // ends.
+                await().untilAsserted(() -> {
+                    var others = mostLeft(cluster, keyspace, id, 1, 2);
+                    assertThat(mostLeft(cluster, keyspace, id, 3)).as(keyspace).isLessThanOrEqualTo(others);
+                });
             });
         }
     }

@@ -93,7 +93,8 @@ final class UndoCommand extends Subcommand implements Callable<Integer> {
                     : " (keys written back so far: " + count(Outcome.RESTORED) + ")";
             // The usual remedy for a full store would destroy what the user wants back.
             var warning = reason.contains("database space exceeded")
-                    ? "; raise the quota or enlarge the disk, but do not compact beyond revision " + revision
+                    ? "; raise the quota and run 'kvctl alarm disarm', or enlarge the disk, but do not compact beyond revision "
+                            + revision
                     : "";
             tell(
                     reason.contains("has been compacted")

@@ -53,6 +53,7 @@ final class Summary {
             "replace",
             "bump_revision",
             "shrink",
+            "version",
             "options",
             "no_password",
             "from",

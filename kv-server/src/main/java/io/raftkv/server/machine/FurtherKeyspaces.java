@@ -263,9 +263,13 @@ public final class FurtherKeyspaces {
         return health;
     }
 
+    /** Lets the first keyspace, whose services must be open, use the connections of the others for its leases. */
+    public AutoCloseable shareLeaseTimesOfFirst() {
+        return shareLeaseTimes(first.replica(), LongUnaryOperator.identity());
+    }
+
     /** The routes to all keyspaces. */
     public Routes routes(ServedKeyspace ofFirst) {
-        var unused = shareLeaseTimes(first.replica(), LongUnaryOperator.identity()); // for as long as the server runs
         return new Routes(machine.config().keyspaces().domain(), ofFirst, table, local, forwarder, machine.observer());
     }
 

@@ -133,6 +133,7 @@ public final class Forwarder implements AutoCloseable {
                 .build();
         var answer = new CompletableFuture<Long>();
         PeerDiscoveryGrpc.newStub(channelTo(urls.getFirst()))
+                .withWaitForReady()
                 .withDeadlineAfter(patience)
                 .leaseTime(request, new StreamObserver<>() {
                     @Override
