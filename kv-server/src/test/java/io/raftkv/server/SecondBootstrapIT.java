@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,6 +73,25 @@ class SecondBootstrapIT {
                         .failed())
                 .contains("was formed twice", "cannot tell which side")
                 .doesNotContain("start their servers");
+    }
+
+    @Test
+    void backupAtTheSurvivorTakesNothingFromTheSecondCluster() throws IOException {
+        cluster.startWith(1, "--election-timeout=500");
+        Path backup = directory.resolve("all.backup");
+
+        var said = KvctlRun.of(List.of(
+                "--endpoints=" + cluster.endpoint(1),
+                "--command-timeout=20s",
+                "snapshot",
+                "save",
+                "--all-keyspaces",
+                backup.toString()));
+
+        assertThat(said.err()).contains(cluster.endpoint(2) + " is left out");
+        assertThat(Files.readString(Path.of(backup + ".incomplete", "default.db"), StandardCharsets.ISO_8859_1))
+                .contains("original")
+                .doesNotContain("second");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.KeyspaceOverview;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
+import io.raftkv.client.MemberStatus;
 import io.raftkv.client.UnavailableException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,7 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Saves all keyspaces of a cluster into a directory; see {@link BackupCatalog}. Each is saved as of its own moment. */
 final class ClusterBackup {
@@ -32,6 +33,11 @@ final class ClusterBackup {
 
     /** The endpoint that has worked last comes first. */
     private final List<Endpoint> endpoints;
+
+    private boolean isListCurrent = true;
+
+    /** The further members that may be asked; null until they are needed. */
+    private @Nullable List<Endpoint> otherMembers;
 
     ClusterBackup(Kvctl kvctl, KvClient client, PrintWriter errors) {
         this.kvctl = kvctl;
@@ -82,7 +88,6 @@ final class ClusterBackup {
     }
 
     private boolean saveIn(Path directory) throws IOException {
-        boolean isListCurrent = true;
         KeyspaceOverview all;
         try {
             all = client.keyspaces().overview("");
@@ -110,8 +115,11 @@ final class ClusterBackup {
             return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
         }
         // Without a leader, only the machine of a replica answers.
-        var everywhere = new ArrayList<>(
-                Stream.concat(endpoints.stream(), memberEndpoints()).distinct().toList());
+        if (otherMembers == null) {
+            otherMembers = findOtherMembers();
+        }
+        var everywhere = new ArrayList<>(endpoints);
+        everywhere.addAll(otherMembers);
         if (download(keyspace.name(), Backups.Source.CURRENT, everywhere, file).isEmpty()) {
             return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
         }
@@ -142,15 +150,41 @@ final class ClusterBackup {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private Stream<Endpoint> memberEndpoints() {
+    private List<Endpoint> findOtherMembers() {
         for (Endpoint endpoint : endpoints) {
             try {
-                return client.memberList(endpoint).members().stream().flatMap(member -> member.endpoint().stream());
+                var list = client.memberList(endpoint);
+                return list.members().stream()
+                        .flatMap(member -> member.endpoint().stream())
+                        .distinct()
+                        .filter(other -> !endpoints.contains(other)
+                                && isOnThisSide(other, list.header().clusterId()))
+                        .toList();
             } catch (KvException silent) {
                 // The next one may answer.
             }
         }
-        return Stream.empty();
+        return List.of();
+    }
+
+    /**
+     * After a restore, a member's address may lead to another cluster. After a second bootstrap, that one even has the same
+     * ids, and shows only by a majority that the given endpoints are no part of.
+     */
+    private boolean isOnThisSide(Endpoint member, long clusterId) {
+        MemberStatus status;
+        try (var direct = kvctl.connectToFirstKeyspace(List.of(member))) {
+            status = direct.status(member);
+        } catch (KvException silent) {
+            return false;
+        }
+        if (status.header().clusterId() == clusterId && (isListCurrent || status.leader() == 0)) {
+            return true;
+        }
+        errors.println("WARNING: " + member
+                + " is left out, because it belongs to another cluster, or to a majority without the"
+                + " given endpoints; to save its data instead, name it in --endpoints");
+        return false;
     }
 
     /** Returns why the first of these endpoints failed, or nothing if one has sent the snapshot. */
