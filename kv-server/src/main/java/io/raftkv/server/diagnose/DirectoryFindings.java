@@ -40,7 +40,7 @@ final class DirectoryFindings {
                 report(
                         Problem.DATA_LOST,
                         path + " contains no data of a member",
-                        "check the path, and that its disk is mounted. If the data is lost, start the server with"
+                        "check the path, and that its disk is mounted. If the data is lost, and a majority of the members runs, start the server with"
                                 + " --rebuild-from-peers=ID; 'kvctl member list' shows the id");
             case Directory.Unreadable(var path, var reason) ->
                 report(

@@ -41,7 +41,11 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
                 checkLeader(name);
             }
             case "starting" ->
-                report(Problem.KEYSPACE_DEGRADED, name, "has not had a leader yet", status + " says what it waits for");
+                report(
+                        Problem.KEYSPACE_DEGRADED,
+                        name,
+                        "is not known to have had a leader yet",
+                        status + " says what it waits for");
             default -> checkLeader(name);
         }
     }
