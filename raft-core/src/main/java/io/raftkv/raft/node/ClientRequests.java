@@ -57,11 +57,6 @@ final class ClientRequests<R> {
     private final PendingTransfer transfer;
     private boolean isRemoved;
 
-    /** The last leader that could be given requests, and its term. */
-    private long lastLeader;
-
-    private long lastLeadersTerm;
-
     ClientRequests(
             RaftNodeConfig config, Raft raft, Environment environment, Applier<R> applier, Consumer<Input> step) {
         this.config = config;
@@ -167,8 +162,6 @@ final class ClientRequests<R> {
         if (reads.hasWaiting()) {
             step.accept(new Input.ReadRequested(reads.ask(now)));
         }
-        lastLeader = raft.leader();
-        lastLeadersTerm = raft.currentTerm();
         changes.submit(proposals::nextNumber, step);
         return !ready.isEmpty() && proposals.held() > 0;
     }
@@ -206,20 +199,18 @@ final class ClientRequests<R> {
         return entry.type() == EntryType.COMMAND ? proposals.remove(entry.proposal()) : null;
     }
 
-    /** The leader that the requests were sent to no longer leads. */
-    void loseLeader() {
+    /**
+     * The leader that the requests were sent to no longer leads.
+     *
+     * @param hasRemovedItself then it has stepped down before its followers could learn that this change is committed. Its
+     *     successor tells them, so changes keep waiting
+     */
+    void loseLeader(boolean hasRemovedItself) {
         proposals.loseLeader();
         reads.loseLeader();
-        if (!hasRemovedLeaderHandedOver()) {
+        if (!hasRemovedItself) {
             changes.loseLeader();
         }
-    }
-
-    /** A leader that removes itself steps down before its followers learn that this is committed. Its successor tells them. */
-    private boolean hasRemovedLeaderHandedOver() {
-        return lastLeader != raft.self()
-                && !raft.configuration().contains(lastLeader)
-                && raft.currentTerm() > lastLeadersTerm;
     }
 
     /** Refused proposals may be tried again at once, because there may be a new leader. */

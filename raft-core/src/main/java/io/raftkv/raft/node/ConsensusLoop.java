@@ -329,7 +329,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             case LOST -> {
                 // Requests whose entries can be applied now still succeed. The outcome of the others is unknown.
                 carryOut(core.takeEffects(), now);
-                requests.loseLeader();
+                requests.loseLeader(leadership.hasLostLeaderRemovedItself());
                 requests.retryRefused();
             }
         }

@@ -16,6 +16,7 @@ final class LeaderTracker {
     private long leader;
     private long term;
     private long lastTermWithLeader;
+    private boolean hasLostLeaderRemovedItself;
     private RoleName role = RoleName.FOLLOWER;
 
     LeaderTracker(Raft raft, RaftMetrics metrics) {
@@ -42,6 +43,8 @@ final class LeaderTracker {
         }
         metrics.leaderChanged();
         Change change = leader == 0 ? Change.FOUND : Change.LOST;
+        hasLostLeaderRemovedItself =
+                leader != raft.self() && !raft.configuration().contains(leader) && raft.currentTerm() > term;
         leader = raft.leader();
         term = raft.currentTerm();
         if (leader != 0 && term != lastTermWithLeader) {
@@ -49,6 +52,11 @@ final class LeaderTracker {
             metrics.sawLeader();
         }
         return change;
+    }
+
+    /** After {@link Change#LOST}: whether that was another server, which is no member any more, and a later term has begun. */
+    boolean hasLostLeaderRemovedItself() {
+        return hasLostLeaderRemovedItself;
     }
 
     private void report() {
