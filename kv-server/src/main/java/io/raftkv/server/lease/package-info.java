@@ -9,7 +9,7 @@
  *
  * <p>Members never compare their clocks. Each member measures the time since it has applied the last renewal, see
  * {@link io.raftkv.server.lease.Lessor}, but only the leader ends leases. Its proposal names the last renewal that it
- * knows, and has no effect on a lease that was renewed later. So a client that asks for the remaining time gets the
- * leader's.
+ * knows, and has no effect on a lease that was renewed later. A client that asks for the remaining time gets the
+ * leader's count.
  */
 package io.raftkv.server.lease;
