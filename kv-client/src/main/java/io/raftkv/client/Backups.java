@@ -12,6 +12,7 @@ import io.raftkv.client.proto.raftkv.BackupRequest;
 import io.raftkv.client.proto.raftkv.KeyspacePlan;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
 import io.raftkv.client.proto.raftkv.LogRequest;
+import io.raftkv.client.proto.raftkv.LogResponse;
 import io.raftkv.client.proto.raftkv.RestoreKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.SetKeyspaceRequest;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -101,11 +103,24 @@ public final class Backups {
      * @param index the entry whose term is wanted; 0 for the last one
      */
     public Log log(Endpoint endpoint, String keyspace, long index) {
+        var answer = askForLog(endpoint, keyspace, index);
+        return new Log(answer.getReplica(), answer.getLastIndex(), answer.getAppliedIndex(), answer.getTerm());
+    }
+
+    /**
+     * The random numbers that the initial members of the cluster drew at its bootstrap, by their ids, as far as the member at
+     * this endpoint knows them. If two members have different numbers for an id, they come from two bootstraps, although their
+     * cluster id is the same. Empty if the member runs a release without these numbers, or if such a release formed the cluster.
+     */
+    public Map<Long, Long> nonces(Endpoint endpoint) {
+        return askForLog(endpoint, "", 0).getNoncesMap();
+    }
+
+    private LogResponse askForLog(Endpoint endpoint, String keyspace, long index) {
         try {
-            var answer = BackupGrpc.newBlockingStub(channel(endpoint, keyspace))
+            return BackupGrpc.newBlockingStub(channel(endpoint, keyspace))
                     .withDeadlineAfter(client.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
                     .log(LogRequest.newBuilder().setIndex(index).build());
-            return new Log(answer.getReplica(), answer.getLastIndex(), answer.getAppliedIndex(), answer.getTerm());
         } catch (StatusRuntimeException failure) {
             throw new UnavailableException(
                     "no answer from " + endpoint + ": " + FailureText.of(failure.getStatus()),

@@ -166,6 +166,19 @@ class ClusterBackupIT {
         }
     }
 
+    @Test
+    void endpointsOfTwoClustersAreRefused() {
+        try (var one = new OperatedCluster(directory.resolve("one"), 1);
+                var other = new OperatedCluster(directory.resolve("other"), 1)) {
+            one.start(1);
+            other.start(1);
+            String both = "--endpoints=" + one.endpoint(1) + "," + other.endpoint(1);
+
+            assertThat(one.kvctl(1, both + " snapshot save " + backup).failed()).contains("belong to two clusters");
+            assertThat(backup).doesNotExist();
+        }
+    }
+
     private String restore(OperatedCluster cluster, int member) {
         return "snapshot restore " + backup + " --name=n" + member + " --data-dir=" + cluster.data(member)
                 + " --initial-advertise-peer-urls=" + cluster.peerUrl(member) + " --initial-cluster="

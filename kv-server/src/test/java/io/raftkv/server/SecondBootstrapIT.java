@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,18 +81,51 @@ class SecondBootstrapIT {
         cluster.startWith(1, "--election-timeout=500");
         Path backup = directory.resolve("all.backup");
 
-        var said = KvctlRun.of(List.of(
-                "--endpoints=" + cluster.endpoint(1),
-                "--command-timeout=20s",
-                "snapshot",
-                "save",
-                "--all-keyspaces",
-                backup.toString()));
+        var said = save(cluster.endpoint(1), "--all-keyspaces", backup.toString());
 
         assertThat(said.err()).contains(cluster.endpoint(2) + " is left out");
         assertThat(Files.readString(Path.of(backup + ".incomplete", "default.db"), StandardCharsets.ISO_8859_1))
                 .contains("original")
                 .doesNotContain("second");
+    }
+
+    @Test
+    void backupAtTheSurvivorTakesNothingFromASecondClusterWithoutALeader() throws IOException {
+        cluster.stop(3);
+        cluster.startWith(1, "--election-timeout=500");
+        await().until(() -> cluster.kvctl(2, "endpoint status").text().contains("no leader"));
+        Path backup = directory.resolve("all.backup");
+
+        var said = save(cluster.endpoint(1), "--all-keyspaces", backup.toString());
+
+        assertThat(said.err())
+                .contains(
+                        cluster.endpoint(2) + " is left out, because it belongs",
+                        cluster.endpoint(3) + " is left out: ");
+        assertThat(Files.readString(Path.of(backup + ".incomplete", "default.db"), StandardCharsets.ISO_8859_1))
+                .contains("original")
+                .doesNotContain("second");
+    }
+
+    @Test
+    void backupFromTheEndpointsOfBothSidesIsRefusedAndKeepsTheEarlierOne() throws IOException {
+        cluster.startWith(1, "--election-timeout=500");
+        String all = cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3);
+        Path file = Files.writeString(directory.resolve("one.db"), "earlier");
+        Path backup = directory.resolve("all.backup");
+
+        for (var said : List.of(save(all, file.toString()), save(all, "--all-keyspaces", backup.toString()))) {
+            assertThat(said.code()).isEqualTo(1);
+            assertThat(said.err()).contains("nothing was saved", "come from two bootstraps");
+        }
+
+        assertThat(file).hasContent("earlier");
+        assertThat(backup).doesNotExist();
+    }
+
+    private static KvctlRun save(String endpoints, String... arguments) {
+        var command = Stream.of("--endpoints=" + endpoints, "--command-timeout=20s", "snapshot", "save");
+        return KvctlRun.of(Stream.concat(command, Stream.of(arguments)).toList());
     }
 
     @Test

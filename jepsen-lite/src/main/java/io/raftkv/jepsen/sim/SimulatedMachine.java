@@ -156,6 +156,7 @@ final class SimulatedMachine {
                 RESULT_BYTES,
                 observer,
                 new CompositeMeterRegistry(),
+                Map::of,
                 hosting);
     }
 

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterBackup {
     private final Kvctl kvctl;
     private final KvClient client;
+    private final List<Origin> given;
     private final PrintWriter errors;
 
     /** The endpoint that has worked last comes first. */
@@ -39,7 +40,9 @@ final class ClusterBackup {
     /** The further members that may be asked; null until they are needed. */
     private @Nullable List<Endpoint> otherMembers;
 
-    ClusterBackup(Kvctl kvctl, KvClient client, PrintWriter errors) {
+    /** @param given those of the client's endpoints that answer */
+    ClusterBackup(Kvctl kvctl, KvClient client, List<Origin> given, PrintWriter errors) {
+        this.given = given;
         this.kvctl = kvctl;
         this.client = client;
         this.errors = errors;
@@ -167,18 +170,20 @@ final class ClusterBackup {
         return List.of();
     }
 
-    /**
-     * After a restore, a member's address may lead to another cluster. After a second bootstrap, that one even has the same
-     * ids, and shows only by a majority that the given endpoints are no part of.
-     */
+    /** Without nonces, a second bootstrap shows only by a majority that the given endpoints are no part of. */
     private boolean isOnThisSide(Endpoint member, long clusterId) {
         MemberStatus status;
+        Origin origin;
         try (var direct = kvctl.connectToFirstKeyspace(List.of(member))) {
             status = direct.status(member);
+            origin = Origin.of(member, status).withNonces(direct);
         } catch (KvException silent) {
+            errors.println("WARNING: " + member + " is left out: " + Escapes.of(silent.getMessage()));
             return false;
         }
-        if (status.header().clusterId() == clusterId && (isListCurrent || status.leader() == 0)) {
+        if (origin.clusterId() == clusterId
+                && given.stream().noneMatch(origin::differsFrom)
+                && (isListCurrent || status.leader() == 0)) {
             return true;
         }
         errors.println("WARNING: " + member

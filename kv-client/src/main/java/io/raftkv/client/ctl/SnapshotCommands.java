@@ -59,10 +59,20 @@ final class SnapshotCommands extends Subcommand {
         // Two commands would share NAME.part, and one could publish what the other has only begun.
         try (var unused = LockFile.of(file.resolveSibling(file.getFileName() + ".part.lock"));
                 var client = isOfAll ? kvctl().connectToFirstKeyspace() : kvctl().connect()) {
-            if (isOfAll) {
-                return new ClusterBackup(kvctl(), client, err()).saveAs(file) ? 0 : 1;
+            var answering = answering(client);
+            // The user of another keyspace may not ask for nonces, and the audit log would record each attempt.
+            boolean isOfFirst = isOfAll || Set.of("", BackupCatalog.FIRST).contains(kvctl().keyspace());
+            var origins = answering.stream()
+                    .map(each -> Origin.of(each.endpoint(), each.status()))
+                    .map(each -> isOfFirst ? each.withNonces(client) : each)
+                    .toList();
+            if (!isOneCluster(origins)) {
+                return 1;
             }
-            saveOne(client, file);
+            if (isOfAll) {
+                return new ClusterBackup(kvctl(), client, origins, err()).saveAs(file) ? 0 : 1;
+            }
+            saveOne(client, answering, file);
             return 0;
         } catch (IOException e) {
             err().println("kvctl snapshot save: cannot write " + file + ": " + reason(e));
@@ -70,8 +80,24 @@ final class SnapshotCommands extends Subcommand {
         }
     }
 
-    private void saveOne(KvClient client, Path file) throws IOException {
-        var answering = answering(client);
+    /** Says why if not. */
+    private boolean isOneCluster(List<Origin> origins) {
+        for (Origin one : origins) {
+            var other = origins.stream().filter(one::differsFrom).findFirst().orElse(null);
+            if (other != null) {
+                err().println("kvctl snapshot save: nothing was saved, because " + one.endpoint() + " and "
+                        + other.endpoint()
+                        + (one.clusterId() == other.clusterId()
+                                ? " come from two bootstraps"
+                                : " belong to two clusters")
+                        + "; see kvctl diagnose, and give only the --endpoints of the one to save");
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void saveOne(KvClient client, List<Answer> answering, Path file) throws IOException {
         var current = answering.stream()
                 .filter(each -> each.status().leader() != 0)
                 .map(Answer::endpoint)

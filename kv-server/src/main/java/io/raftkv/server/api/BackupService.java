@@ -10,9 +10,11 @@ import io.raftkv.client.proto.raftkv.LogResponse;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.admission.Responses;
 import io.raftkv.server.auth.AuthCopy;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The service {@code raftkv.Backup} of one replica. Its callers must be checked against the users of the first keyspace. */
 public final class BackupService extends BackupGrpc.BackupImplBase {
@@ -22,15 +24,22 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     private final MaintenanceService maintenance;
     private final MaintenanceService first;
     private final AuthCopy firstUsers;
+    private final Supplier<Map<Long, Long>> nonces;
 
     /**
      * Serves a replica.
      *
      * @param first the service of the first keyspace, which may be {@code maintenance}
      * @param firstUsers a snapshot without them would be open to everyone when it is restored
+     * @param nonces those of the cluster's bootstrap
      */
     public BackupService(
-            RaftNode<?> node, MaintenanceService maintenance, MaintenanceService first, AuthCopy firstUsers) {
+            RaftNode<?> node,
+            MaintenanceService maintenance,
+            MaintenanceService first,
+            AuthCopy firstUsers,
+            Supplier<Map<Long, Long>> nonces) {
+        this.nonces = nonces;
         this.first = first;
         this.node = node;
         this.maintenance = maintenance;
@@ -62,6 +71,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
                         .setLastIndex(status.lastLogIndex())
                         .setAppliedIndex(status.appliedIndex())
                         .setTerm(entries.isEmpty() ? 0 : entries.getFirst().term())
+                        .putAllNonces(nonces.get())
                         .build(),
                 observer);
     }

@@ -35,6 +35,7 @@ public final class AuditLog implements AutoCloseable {
             "LeaseLeases",
             "MemberList",
             "Status",
+            "Log",
             "Hash",
             "HashKV",
             "AuthStatus",

@@ -143,6 +143,7 @@ public final class FirstMember {
                 Runtime.getRuntime().maxMemory() / 8,
                 machine.observer(),
                 machine.meters().registry(),
+                machine.transport()::nonces,
                 /* hosting= */ null);
     }
 

@@ -240,6 +240,7 @@ public final class FurtherKeyspaces {
                 RESULT_BYTES,
                 machine.observer().of(settings.keyspace()),
                 new CompositeMeterRegistry(), // records nothing; see KeyspaceMeters
+                machine.transport()::nonces,
                 new ReplicaResources.Hosting(
                         first.replica(),
                         local.calls(),

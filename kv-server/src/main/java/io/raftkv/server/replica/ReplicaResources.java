@@ -8,9 +8,11 @@ import io.raftkv.server.auth.Tokens;
 import io.raftkv.server.lifecycle.Lifecycle;
 import io.raftkv.server.watch.WatchMemory;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *     of writes, and the events of one revision. Its watches may take half as much
  * @param observer sees all calls, for meters and logs
  * @param registry receives the meters of its parts
+ * @param nonces those of the cluster's bootstrap, as far as the machine knows them
  * @param hosting null for the first keyspace
  */
 public record ReplicaResources(
@@ -43,6 +46,7 @@ public record ReplicaResources(
         long resultBytes,
         ServerInterceptor observer,
         MeterRegistry registry,
+        Supplier<Map<Long, Long>> nonces,
         @Nullable Hosting hosting) {
 
     /**

@@ -140,7 +140,8 @@ public final class ReplicaServices {
         add(
                 services,
                 interceptors(null, first.authentication),
-                List.of(new BackupService(replica.node(), maintenance, first.maintenance, firstUsers)));
+                List.of(new BackupService(
+                        replica.node(), maintenance, first.maintenance, firstUsers, resources.nonces())));
         var served = new ServedKeyspace(settings.clusterId(), replica.node()::status, services, pages, calls);
         if (hosting != null) {
             resources
