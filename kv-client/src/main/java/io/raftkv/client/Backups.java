@@ -168,7 +168,11 @@ public final class Backups {
 
     private List<String> restore(RestoreKeyspaceRequest.Builder first, InputStream input, LongConsumer progress)
             throws IOException {
-        client.keyspaces().status(); // moves on to an endpoint that works
+        try {
+            client.keyspaces().status(); // moves on to an endpoint that works
+        } catch (RequestRefusedException answered) {
+            // This one works. It will refuse the restore, too, and record that in its audit log.
+        }
         Endpoint endpoint = connections.endpoint(connections.current());
         var departure = new Departure();
         var call = ClientCalls.blockingClientStreamingCall(

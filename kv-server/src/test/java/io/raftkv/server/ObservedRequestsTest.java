@@ -127,6 +127,35 @@ class ObservedRequestsTest {
                 .doesNotContain("blob");
     }
 
+    @Test
+    void theAuditLogNamesWhoWasDeniedARestore() {
+        var file = directory.resolve("audit.jsonl");
+        var backup = directory.resolve("backup").toString();
+        try (var server = start("--audit-log-path=" + file)) {
+            kvctl("snapshot", "save", backup);
+            kvctl("user", "add", "root:p");
+            kvctl("user", "add", "shop:p");
+            kvctl("auth", "enable");
+
+            var denied = KvctlRun.of(List.of(
+                    "--endpoints=" + place.endpoint(),
+                    "--command-timeout=60s",
+                    "--user=shop:p",
+                    "keyspace",
+                    "restore",
+                    "events",
+                    backup));
+
+            assertThat(denied.err()).contains("permission denied");
+            assertThat(server.failure().toCompletableFuture()).isNotDone();
+        }
+
+        assertThat(file)
+                .content()
+                .containsPattern("\"user\":\"shop\".*\"Restore\".*\"PermissionDenied\"")
+                .doesNotContain("\"Log\"");
+    }
+
     /** Repeats the command until the server is ready for it. */
     private void kvctl(String... command) {
         var words = new ArrayList<>(List.of("--endpoints=" + place.endpoint(), "--command-timeout=60s"));
