@@ -149,6 +149,9 @@ final class RunCommand extends Subcommand {
             throw badUsage(processFlags.text().strip() + ": only for --world process");
         }
         try (var unused = report == null ? null : reserve(report)) {
+            if (report != null && system == null && Files.exists(report.resolve(CiReport.JUNIT_FILE))) {
+                err().println(report.resolve(CiReport.JUNIT_FILE) + " is from an earlier run; only --system writes it");
+            }
             if (report != null && Files.exists(report.resolve("shrunk"))) {
                 err().println(report.resolve("shrunk") + " is from an earlier run, until a shrink replaces it");
             }

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 /** The runs of one command for a CI service: as JUnit XML, and as a summary for a job's page on GitHub. */
 @Internal
 public final class CiReport {
+    /** The name of the file with {@link #junitXml}. */
+    public static final String JUNIT_FILE = "junit.xml";
+
     /** GitHub refuses a summary of more than 1 MiB. */
     private static final int MOST_ROWS = 200;
 
@@ -72,7 +75,7 @@ public final class CiReport {
 
     /** Writes {@code junit.xml} and {@code summary.md}. */
     public void writeTo(Path directory) throws IOException {
-        Files.writeString(directory.resolve("junit.xml"), junitXml());
+        Files.writeString(directory.resolve(JUNIT_FILE), junitXml());
         Files.writeString(directory.resolve("summary.md"), summary());
     }
 

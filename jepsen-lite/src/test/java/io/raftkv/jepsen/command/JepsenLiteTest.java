@@ -89,6 +89,15 @@ class JepsenLiteTest extends CommandTest {
     }
 
     @Test
+    void aRunThatWritesNoVerdictForCiWarnsOfAnEarlierOne() throws IOException {
+        Path verdict = Files.writeString(directory.resolve("junit.xml"), "<testsuite errors=\"0\"/>");
+
+        run("run", "--runs=0", "--report=" + directory);
+
+        assertThat(text(err)).contains(verdict + " is from an earlier run");
+    }
+
+    @Test
     void aSystemFileWithAMistakeLeavesNoEarlierVerdictForCi() throws IOException {
         Path verdict = Files.writeString(directory.resolve("junit.xml"), "<testsuite errors=\"0\"/>");
         Path system = Files.writeString(directory.resolve("system.yaml"), "strat: server");
