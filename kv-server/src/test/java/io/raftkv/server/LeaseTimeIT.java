@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The remaining time of a lease is that of the leader, whichever member is asked. */
+/** The remaining time of a lease is that of the leader, whichever member is asked, also with TLS and users. */
 class LeaseTimeIT {
     private static final Duration TTL = Duration.ofHours(1);
 
@@ -22,12 +22,16 @@ class LeaseTimeIT {
 
     @Test
     void restartedMemberPromisesNoMoreTimeThanTheOthers(@TempDir Path directory) {
-        try (var cluster = new OperatedCluster(directory, 3)) {
+        try (var cluster = new OperatedCluster(directory, 3).withPeerTls()) {
             cluster.start(1, 2, 3);
             await().until(() ->
                     cluster.kvctl(1, "keyspace add events --replicas=3").code() == 0);
             Map<String, Long> leases = Stream.of("default", "events")
                     .collect(Collectors.toMap(name -> name, name -> grant(cluster, name)));
+            leases.keySet().forEach(keyspace -> {
+                cluster.kvctl(1, "--keyspace=" + keyspace + " user add root:p").ok();
+                cluster.kvctl(1, "--keyspace=" + keyspace + " auth enable").ok();
+            });
             leases.forEach((keyspace, id) ->
                     await().until(() -> mostLeft(cluster, keyspace, id, 1, 2, 3).compareTo(TTL.minus(USED)) <= 0));
 
@@ -35,8 +39,9 @@ class LeaseTimeIT {
             cluster.start(3);
 
             leases.forEach((keyspace, id) -> {
-                await().until(() ->
-                        cluster.kvctl(3, "--keyspace=" + keyspace + " get a").code() == 0);
+                await().until(() -> cluster.kvctl(3, "--user=root:p --keyspace=" + keyspace + " get a")
+                                .code()
+                        == 0);
                 // Repeated, because a new leader adds time. A member's own count would stay too high until the lease
                 // ends.
                 await().untilAsserted(() -> {

@@ -50,11 +50,18 @@ final class OperatedCluster implements AutoCloseable {
     private final int size;
     private final List<Integer> ports;
     private final Map<Integer, KvServer> servers = new ConcurrentHashMap<>();
+    private boolean hasPeerTls;
 
     OperatedCluster(Path directory, int size) {
         this.directory = directory;
         this.size = size;
         this.ports = FreePorts.pick(2 * size);
+    }
+
+    /** Its members will use TLS between each other. */
+    OperatedCluster withPeerTls() {
+        hasPeerTls = true;
+        return this;
     }
 
     Path data(int member) {
@@ -66,7 +73,7 @@ final class OperatedCluster implements AutoCloseable {
     }
 
     String peerUrl(int member) {
-        return "http://127.0.0.1:" + ports.get(size + member - 1);
+        return (hasPeerTls ? "https" : "http") + "://127.0.0.1:" + ports.get(size + member - 1);
     }
 
     String initialCluster() {
@@ -98,6 +105,7 @@ final class OperatedCluster implements AutoCloseable {
                 "--listen-peer-urls=" + peerUrl(member),
                 "--initial-advertise-peer-urls=" + peerUrl(member),
                 "--initial-cluster=" + initialCluster(),
+                "--peer-auto-tls=" + hasPeerTls,
                 "--bcrypt-cost=4"));
         flags.addAll(List.of(moreFlags));
         servers.put(
