@@ -17,11 +17,16 @@ final class Connections implements AutoCloseable {
     private final List<EndpointChannel> connections;
     private final ClientEnvironment environment;
     private final long dialNanos;
-    private final AtomicInteger current = new AtomicInteger();
+    private final AtomicInteger current;
     private final @Nullable Login login;
 
     private Connections(
-            List<EndpointChannel> connections, ClientEnvironment environment, long dialNanos, @Nullable Login login) {
+            List<EndpointChannel> connections,
+            AtomicInteger current,
+            ClientEnvironment environment,
+            long dialNanos,
+            @Nullable Login login) {
+        this.current = current;
         this.environment = environment;
         this.connections = connections;
         this.dialNanos = dialNanos;
@@ -34,6 +39,7 @@ final class Connections implements AutoCloseable {
                 config.endpoints().stream()
                         .map(endpoint -> new EndpointChannel(endpoint, config, environment))
                         .toList(),
+                new AtomicInteger(),
                 environment,
                 config.dialTimeout().toNanos(),
                 null);
@@ -41,8 +47,9 @@ final class Connections implements AutoCloseable {
         return user == null ? anonymous : anonymous.as(new Login(anonymous, user, config.requestTimeout()));
     }
 
+    /** Shares the endpoint in use, so that a login does not wait for a server that the requests have already left. */
     private Connections as(Login user) {
-        return new Connections(connections, environment, dialNanos, user);
+        return new Connections(connections, current, environment, dialNanos, user);
     }
 
     /** Provides the token for each call; null if the client has no user. */
@@ -109,7 +116,8 @@ final class Connections implements AutoCloseable {
         return connections.stream()
                 .filter(connection -> connection.endpoint().equals(endpoint))
                 .findFirst()
-                .map(connection -> new Connections(List.of(connection), environment, dialNanos, login))
+                .map(connection ->
+                        new Connections(List.of(connection), new AtomicInteger(), environment, dialNanos, login))
                 .orElseThrow(() -> new IllegalArgumentException("endpoint " + endpoint
                         + " is not one of this client's endpoints: "
                         + connections.stream().map(EndpointChannel::endpoint).toList()));

@@ -71,6 +71,38 @@ class LoginTest {
     }
 
     @Test
+    void aNewLoginDoesNotReturnToAServerThatTheRequestsHaveLeft() throws IOException {
+        var failing = new KVGrpc.KVImplBase() {
+            @Override
+            public void put(PutRequest request, StreamObserver<PutResponse> answer) {
+                answer.onError(Status.UNAVAILABLE.asException());
+            }
+        };
+        var left = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(failing)
+                .addService(new AuthGrpc.AuthImplBase() {
+                    @Override
+                    public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> answer) {
+                        calls.add("login at the first");
+                        answer.onNext(
+                                AuthenticateResponse.newBuilder().setToken("0").build());
+                        answer.onCompleted();
+                    }
+                })
+                .build()
+                .start();
+        var both = KvClientConfig.of("127.0.0.1:" + left.getPort(), "127.0.0.1:" + server.getPort());
+        try (var client = new KvClient(both.credentials("ann", "right"))) {
+            assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(KvException.class);
+            client.put("a", "2");
+        } finally {
+            left.shutdownNow();
+        }
+
+        assertThat(calls).containsExactly("login at the first", "put 0", "login", "put 1");
+    }
+
+    @Test
     void wrongPasswordFailsEachRequestWithTheServersMessage() {
         try (var client = client("wrong")) {
             for (int i = 0; i < 2; i++) {
