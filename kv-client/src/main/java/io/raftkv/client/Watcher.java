@@ -98,7 +98,10 @@ public final class Watcher implements AutoCloseable {
         return Blocking.await(nextAsync());
     }
 
-    /** Like {@link #next}, without blocking. If the future is cancelled, the next call returns the same changes. */
+    /**
+     * Like {@link #next}, without blocking. If the future is cancelled, or fails by {@link CompletableFuture#orTimeout}, the next
+     * call returns the same changes. Until then it counts as a waiting thread, and receives them.
+     */
     public CompletableFuture<WatchEvents> nextAsync() {
         var result = new CompletableFuture<WatchEvents>();
         synchronized (this) {
