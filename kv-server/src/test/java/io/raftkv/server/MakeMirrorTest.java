@@ -110,6 +110,28 @@ class MakeMirrorTest {
         }
     }
 
+    @Test
+    void aMirrorWhoseSourceWasRemovedOffersNoRevisionToResume() throws IOException, InterruptedException {
+        var place = TestServers.place("n1");
+        try (var servers = new TestServers(directory)) {
+            servers.form(List.of(place));
+            String at = "--endpoints=" + place.endpoint();
+            await().until(() -> KvctlRun.of(List.of(at, "keyspace", "add", "events", "--replicas=1"))
+                            .code()
+                    == 0);
+            var mirror = kvctl(place, "--keyspace=events", "--rev=100");
+            try {
+                await().until(() -> output().contains("the source is only at revision 1"));
+                KvctlRun.of(List.of(at, "keyspace", "remove", "events", "--confirm=events"));
+                await().until(() -> !mirror.isAlive());
+            } finally {
+                mirror.destroyForcibly().waitFor();
+            }
+
+            assertThat(output()).contains("no keyspace").doesNotContain("to resume");
+        }
+    }
+
     private Process kvctl(TestServers.Place place, String... flags) throws IOException {
         var kvctl = KvctlRun.process(
                 "--endpoints=" + place.endpoint(),

@@ -116,7 +116,11 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
             try {
                 copy(mirror);
             } catch (RequestRefusedException refused) {
-                if (!(refused instanceof HistoryReplacedException || refused instanceof HistoryCompactedException)) {
+                // A keyspace that is added again has other revisions, and none of the copies.
+                boolean isGone = refused instanceof HistoryReplacedException
+                        || refused instanceof HistoryCompactedException
+                        || refused.code().equals("NOT_FOUND");
+                if (!isGone) {
                     sayHowToResume(mirror);
                 }
                 throw refused;

@@ -8,10 +8,7 @@ import io.raftkv.client.KeyRange;
 import io.raftkv.client.KeyValue;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.Op;
-import io.raftkv.client.OutcomeUnknownException;
 import io.raftkv.client.Put;
-import io.raftkv.client.Txn;
-import io.raftkv.client.UnavailableException;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.Watcher;
@@ -33,6 +30,7 @@ final class Mirror {
 
     private final KvClient source;
     private final KvClient target;
+    private final MirrorDestination destination;
     private final ByteString prefix;
     private final ByteString newPrefix;
     private final int maxOperations;
@@ -47,7 +45,7 @@ final class Mirror {
      *
      * @param newPrefix replaces the prefix in the target
      * @param maxOperations the maximum number of operations in a transaction
-     * @param warnings receives a line when the target stops accepting changes, and when it accepts them again
+     * @param warnings receives lines for the user
      */
     Mirror(
             KvClient source,
@@ -59,6 +57,8 @@ final class Mirror {
         this.warnings = warnings;
         this.source = source;
         this.target = target;
+        this.destination = new MirrorDestination(
+                target::get, target::txn, KeyRange.prefix(newPrefix), () -> Thread.sleep(PAUSE), warnings);
         this.prefix = prefix;
         this.newPrefix = newPrefix;
         this.maxOperations = maxOperations;
@@ -80,9 +80,11 @@ final class Mirror {
                 .count();
     }
 
-    /** Fails unless the source answers. A watch would only wait for it. Any thread may call this. */
-    void probeSource() {
-        source.get(Get.of(KeyRange.prefix(prefix).key()).content(Get.Content.KEYS));
+    /** Returns the revision of the source, or fails if it does not answer. A watch would only wait. Any thread may call this. */
+    long probeSource() {
+        return source.get(Get.of(KeyRange.prefix(prefix).key()).content(Get.Content.KEYS))
+                .header()
+                .revision();
     }
 
     /** Whether the copies would be copied again, without end. Fails if one of the clusters does not answer. */
@@ -116,6 +118,12 @@ final class Mirror {
 
     /** Copies all changes from this revision on, until the watch fails. */
     void followFrom(long revision) throws InterruptedException {
+        long reached = probeSource();
+        if (revision > reached + 1) {
+            warnings.accept("the source is only at revision " + reached + ", and its changes before " + revision
+                    + " will not be copied;"
+                    + " if it was replaced or restored, delete the copies and run make-mirror without --rev");
+        }
         nextRevision = revision;
         follow(source.watch(Watch.of(KeyRange.prefix(prefix)).from(revision)));
     }
@@ -160,25 +168,12 @@ final class Mirror {
         bytes += size;
     }
 
-    /** Repeats a transaction until the target answers. That is safe, because it sets the same values again. */
     private void commit() throws InterruptedException {
-        boolean hasWaited = false;
-        while (!operations.isEmpty()) {
-            try {
-                target.txn(Txn.when().then(operations.toArray(Op[]::new)));
-                total.addAndGet(operations.size());
-                operations.clear();
-                bytes = 0;
-            } catch (OutcomeUnknownException | UnavailableException noAnswer) {
-                if (!hasWaited) {
-                    warnings.accept("waiting for the destination: " + noAnswer.getMessage());
-                }
-                hasWaited = true;
-                Thread.sleep(PAUSE);
-            }
-        }
-        if (hasWaited) {
-            warnings.accept("the destination answers again");
+        if (!operations.isEmpty()) {
+            destination.commit(operations);
+            total.addAndGet(operations.size());
+            operations.clear();
+            bytes = 0;
         }
     }
 }
