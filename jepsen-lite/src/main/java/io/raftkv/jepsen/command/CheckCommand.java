@@ -6,6 +6,7 @@ import io.raftkv.jepsen.checker.Limits;
 import io.raftkv.jepsen.checker.Linearizability;
 import io.raftkv.jepsen.checker.LinearizabilityChecker;
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
 import io.raftkv.jepsen.history.HistoryFile;
 import io.raftkv.jepsen.history.HistoryFormat;
@@ -224,6 +225,21 @@ final class CheckCommand extends Subcommand {
                 err().println(name + ": no read in this history succeeded, so it proves nothing about the store");
                 return JepsenLite.UNKNOWN;
             }
+            if (verdict instanceof Linearizability.Linearizable
+                    && checker.model().isPartitionedByKey()
+                    && readsLackTheKey(operations)) {
+                err().println(
+                                name
+                                        + ": every write has a key, but some reads have none, so they prove nothing; give them their key");
+                return JepsenLite.UNKNOWN;
+            }
+            if (verdict instanceof Linearizability.NotLinearizable
+                    && checker.model().isPartitionedByKey()
+                    && writesOnlyPairs(operations)) {
+                err().println(name
+                        + ": this was checked as one object whose values are pairs. If they are [key value], invoke each"
+                        + " read with [key nil]");
+            }
             return VerdictWords.exitCode(verdict);
         } catch (IOException | InvalidPathException e) {
             err().println("jepsen-lite check: " + SavedRuns.reason(name, e));
@@ -238,6 +254,31 @@ final class CheckCommand extends Subcommand {
                         !BLIND_WRITES.contains(operation.invocation().function()))
                 .toList();
         return !reads.isEmpty() && reads.stream().noneMatch(read -> read.outcome() == EventType.OK);
+    }
+
+    private static boolean readsLackTheKey(List<Operation> operations) {
+        var keyless = operations.stream()
+                .map(Operation::invocation)
+                .filter(event -> event.key() == null)
+                .toList();
+        return !keyless.isEmpty()
+                && keyless.stream().allMatch(event -> List.of("read", "get").contains(event.function()))
+                && !blindWrites(operations).isEmpty();
+    }
+
+    private static boolean writesOnlyPairs(List<Operation> operations) {
+        var writes = blindWrites(operations);
+        return !writes.isEmpty()
+                && writes.stream()
+                        .allMatch(write ->
+                                write.key() == null && write.value() instanceof List<?> pair && pair.size() == 2);
+    }
+
+    private static List<Event> blindWrites(List<Operation> operations) {
+        return operations.stream()
+                .map(Operation::invocation)
+                .filter(event -> BLIND_WRITES.contains(event.function()))
+                .toList();
     }
 
     private static HistoryFile read(String name, HistoryFormat format, LinearizabilityChecker checker)

@@ -107,6 +107,34 @@ class CheckCommandTest extends CommandTest {
         assertThat(text(err)).contains("no read in this history succeeded");
     }
 
+    @Test
+    void readsWithoutTheKeyThatAllWritesHaveDoNotPass() throws IOException {
+        Path file = file("keys.jsonl", """
+                {"process":0,"type":"invoke","f":"write","key":"a","value":1}
+                {"process":0,"type":"ok","f":"write","key":"a","value":1}
+                {"process":1,"type":"invoke","f":"read"}
+                {"process":1,"type":"ok","f":"read","value":null}
+                """);
+
+        assertThat(run("check", "--format=jsonl", "--model=register", file.toString()))
+                .isEqualTo(2);
+        assertThat(text(err)).contains("some reads have none");
+    }
+
+    @Test
+    void aViolationAmongPairsSaysThatTheyWereNotTakenForKeys() throws IOException {
+        Path file = file("pairs.edn", """
+                {:process 0, :type :invoke, :f :write, :value [1 1]}
+                {:process 0, :type :ok, :f :write, :value [1 1]}
+                {:process 1, :type :invoke, :f :read, :value nil}
+                {:process 1, :type :ok, :f :read, :value [2 nil]}
+                """);
+
+        assertThat(run("check", "--format=edn", "--model=register", file.toString()))
+                .isEqualTo(1);
+        assertThat(text(err)).contains("invoke each read with [key nil]");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             "key":"b","time":40   | the key a of its invocation

@@ -134,7 +134,7 @@ final class Edn {
             return set;
         }
         if (c == '"') {
-            return string();
+            return pattern();
         }
         if (c == '#') {
             at++;
@@ -289,6 +289,20 @@ final class Edn {
         }
         at++;
         return string.toString();
+    }
+
+    /** A regular expression as it is written. Its backslashes are its own, and only keep a quotation mark from ending it. */
+    private String pattern() throws MalformedEventException {
+        int end = at + 1;
+        while (end < text.length() && text.charAt(end) != '"') {
+            end += text.charAt(end) == '\\' ? 2 : 1;
+        }
+        if (end >= text.length()) {
+            throw expected("the closing \" of a regular expression");
+        }
+        String pattern = text.substring(at + 1, end);
+        at = end + 1;
+        return pattern;
     }
 
     private char escaped() throws MalformedEventException {

@@ -158,7 +158,7 @@ class HistoryFormatTest {
                 {:process 0, :type :invoke, :f :write, :value [\\a \\newline 1/3 -0.5 1e3 99999999999999999999N sym/bol #{1} #inst "2026" #_ 2]}
                 {:process 0, :type :info, :f :write, :value nil,
                  :exception {:via [{:type java.io.IOException, :at [app.client$put invoke "client.clj" 10]}]
-                             :data #object[java.lang.Object 0x5e "x"]}
+                             :data #object[java.lang.Object 0x5e "x"], :pattern #"\\d+\\"\\."}
                  :clock-offsets {"n1" 0.262, "n2" ##NaN}}
                 """;
 
