@@ -149,13 +149,18 @@ final class RunCommand extends Subcommand {
             throw badUsage(processFlags.text().strip() + ": only for --world process");
         }
         try (var unused = report == null ? null : reserve(report)) {
-            if (report != null && system == null && Files.exists(report.resolve(CiReport.JUNIT_FILE))) {
-                err().println(report.resolve(CiReport.JUNIT_FILE) + " is from an earlier run; only --system writes it");
+            if (system == null) {
+                warnOfEarlier(CiReport.JUNIT_FILE, "; only --system writes it");
             }
-            if (report != null && Files.exists(report.resolve("shrunk"))) {
-                err().println(report.resolve("shrunk") + " is from an earlier run, until a shrink replaces it");
-            }
+            warnOfEarlier(SystemSearch.SHRUNK, ", until a shrink replaces it");
+            warnOfEarlier(SystemSearch.UNCONFIRMED, ", until a search replaces it");
             return runTests();
+        }
+    }
+
+    private void warnOfEarlier(String name, String more) {
+        if (report != null && Files.exists(report.resolve(name))) {
+            err().println(report.resolve(name) + " is from an earlier run" + more);
         }
     }
 
@@ -269,10 +274,11 @@ final class RunCommand extends Subcommand {
         if (within != null
                 || Stream.of("--nemesis", "--schedule", "--runs", "--time", "--time-limit")
                         .noneMatch(this::isGiven)) {
+            long end = System.nanoTime() + (within == null ? SEARCH_OF_SYSTEM : within).toNanos();
             return search.search(
                     seed -> flags.changed(systemWorld.draw(seed)),
                     flags.seed(),
-                    within == null ? SEARCH_OF_SYSTEM : within,
+                    () -> System.nanoTime() - end < 0,
                     skipsShrinking ? null : TO_SHRINK);
         }
         return search.runEach(LongStream.range(0, runs)

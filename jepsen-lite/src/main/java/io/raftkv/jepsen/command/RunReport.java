@@ -35,6 +35,12 @@ record RunReport(
 
     private static final String LOGS = "logs";
 
+    /** The report of another run, in a subdirectory. */
+    RunReport in(String subdirectory, @Nullable Path itsSchedule) {
+        return new RunReport(
+                out, err, itsSchedule, processFlags, directory == null ? null : directory.resolve(subdirectory), false);
+    }
+
     /** The directory for the output of the servers; null to discard it. */
     @Nullable
     Path logs() {
@@ -106,7 +112,7 @@ record RunReport(
         }
     }
 
-    /** After a search that found nothing to report, so that nobody takes an earlier violation for a new one. */
+    /** After a command that had nothing to report, so that nobody takes an earlier verdict for a new one. */
     void warnOfOlderFiles() {
         if (directory != null && Files.exists(directory.resolve(RunDirectory.RUN_FILE))) {
             err.println("the report in " + directory + " is that of an earlier run");

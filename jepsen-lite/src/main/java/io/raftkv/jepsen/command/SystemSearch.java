@@ -2,6 +2,7 @@ package io.raftkv.jepsen.command;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.nemesis.Step;
 import io.raftkv.jepsen.process.HarnessException;
@@ -24,6 +25,8 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -31,6 +34,14 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code jepsen-lite run --system}: runs tests one after the other, shortens a failure, and reports to CI. */
 final class SystemSearch {
+    /** The directories within the report: for the shortest run that failed, and the last crash that did not come again. */
+    static final String SHRUNK = "shrunk";
+
+    static final String UNCONFIRMED = "unconfirmed";
+
+    /** More crashes than this in a search are not the machine's fault alone. */
+    private static final int EXCUSED_CRASHES = 1;
+
     private final SystemWorld world;
     private final RunReport report;
     private final CiReport ci;
@@ -63,10 +74,10 @@ final class SystemSearch {
     /**
      * Runs the tests of successive seeds until one has a violation, and returns the exit code.
      *
-     * @param within no test begins after this time
-     * @param toShrink the same for the search for a shorter schedule; null for none
+     * @param hasTime whether a further test may begin
+     * @param toShrink the time for the search for a shorter schedule; null for none
      */
-    int search(LongFunction<TestSpec> tests, long firstSeed, Duration within, @Nullable Duration toShrink)
+    int search(LongFunction<TestSpec> tests, long firstSeed, BooleanSupplier hasTime, @Nullable Duration toShrink)
             throws IOException {
         return reported(() -> {
             long begun = System.nanoTime();
@@ -79,6 +90,7 @@ final class SystemSearch {
             });
             int good = 0;
             int runs = 0;
+            int crashes = 0;
             TestResult result;
             do {
                 result = trial.run(tests.apply(firstSeed + runs++));
@@ -89,7 +101,11 @@ final class SystemSearch {
                 if (!result.isGood() && !result.isViolated()) {
                     new Outcome(result).printFindings(out);
                 }
-            } while (!result.isViolated() && System.nanoTime() - begun < within.toNanos());
+                if (!result.isViolated() && hasLostAServer(result)) {
+                    crashes++;
+                    report.in(UNCONFIRMED, null).write(requireNonNull(last), result);
+                }
+            } while (!result.isViolated() && hasTime.getAsBoolean());
             double seconds = (System.nanoTime() - begun) / 1e9;
             if (result.isViolated()) {
                 out.printf("found after %.1f s%n", seconds);
@@ -102,14 +118,23 @@ final class SystemSearch {
             report.write(requireNonNull(last), result);
             String useless = String.join(", ", faults.useless());
             String lack = useless.isEmpty() ? "" : "; these faults never took effect: " + useless;
-            boolean isGood = good > 0 && !faults.wereOftenUseless();
-            String counts = good + " of " + runs + " runs were good" + lack;
+            boolean isGood = good > 0 && !faults.wereOftenUseless() && crashes <= EXCUSED_CRASHES;
+            String counts = good + " of " + runs + " runs were good" + lack
+                    + (crashes == 0
+                            ? ""
+                            : "; a server ended by itself in " + crashes + ", but not when they were repeated");
             out.printf("%s: no violation in %.1f s; %s%n", isGood ? "good" : "unknown", seconds, counts);
             if (!isGood) {
                 ci.addError(good == 0 ? "no run had a verdict" : counts);
             }
             return isGood ? JepsenLite.GOOD : JepsenLite.UNKNOWN;
         });
+    }
+
+    private static boolean hasLostAServer(TestResult result) {
+        return result.findings().stream()
+                .anyMatch(finding ->
+                        finding.check().equals("processes") && !(finding.verdict() instanceof Verdict.Valid));
     }
 
     private TestResult run(Plan plan) {
@@ -127,7 +152,9 @@ final class SystemSearch {
     private TestResult counted(TestResult result) throws IOException {
         new Outcome(result).printSummary(out, lastSeconds);
         result.findings().stream()
-                .filter(finding -> finding.check().equals(SystemWorld.FAULTS))
+                .filter(finding ->
+                        Set.of(SystemWorld.FAULTS, SystemWorld.ANSWERS).contains(finding.check()))
+                .filter(finding -> finding.verdict() instanceof Verdict.Valid)
                 .forEach(finding -> out.println("  " + finding.verdict().explanation()));
         ci.add(result, lastSeconds, report.again(requireNonNull(last)));
         save(ci.unfinished());
@@ -172,9 +199,8 @@ final class SystemSearch {
         plan.schedule().steps().forEach(step -> text.append("\n  ").append(step));
         var failure = failures.get(plan);
         if (report.directory() != null && failure != null) {
-            Path directory = report.directory().resolve("shrunk");
-            Path schedule = plan.schedule().steps().isEmpty() ? null : directory.resolve("schedule.txt");
-            var files = new RunReport(out, report.err(), schedule, report.processFlags(), directory, false);
+            Path schedule = report.directory().resolve(SHRUNK).resolve("schedule.txt");
+            var files = report.in(SHRUNK, plan.schedule().steps().isEmpty() ? null : schedule);
             files.write(failure.getKey(), failure.getValue());
             text.append("\nagain: ").append(files.again(failure.getKey()));
         }
@@ -197,6 +223,7 @@ final class SystemSearch {
             return course.run();
         } catch (RuntimeException | IOException | Error failed) {
             ci.addError(String.valueOf(failed.getMessage()));
+            report.warnOfOlderFiles();
             throw failed;
         } finally {
             save(ci);

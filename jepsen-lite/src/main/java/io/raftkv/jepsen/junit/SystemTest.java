@@ -91,6 +91,9 @@ public final class SystemTest {
         World world = SystemWorld.of(system, null, connector, LOG::warn).open(Plan.of(spec), LOG::info);
         TestResult result = Runner.run(world);
         if (result.isGood()) {
+            result.findings().stream()
+                    .filter(finding -> finding.check().equals(SystemWorld.ANSWERS))
+                    .forEach(finding -> LOG.warn("{}", finding.verdict().explanation()));
             return result;
         }
         String findings = result.findings().stream()

@@ -40,6 +40,9 @@ final class AttachedClient implements AutoCloseable {
     private final Duration timeout;
     private @Nullable Connection connection;
     private boolean isClosed;
+    private volatile boolean hasAnswered;
+    private volatile boolean hasSucceeded;
+    private volatile String lastFailure = "";
 
     private record Connection(ExecutorService thread, CompletableFuture<SystemClient> client, AtomicBoolean isNew) {}
 
@@ -52,6 +55,21 @@ final class AttachedClient implements AutoCloseable {
     /** The name of its server. */
     String server() {
         return server;
+    }
+
+    /** Whether it has ever answered, if only with {@code info}, instead of hanging, dying or throwing. */
+    boolean hasAnswered() {
+        return hasAnswered;
+    }
+
+    /** Whether it has ever answered {@code ok}. */
+    boolean hasSucceeded() {
+        return hasSucceeded;
+    }
+
+    /** Why it was last replaced; empty if never. */
+    String lastFailure() {
+        return lastFailure;
     }
 
     /**
@@ -68,7 +86,12 @@ final class AttachedClient implements AutoCloseable {
             var answer = current.client()
                     .thenComposeAsync(client -> attempt(() -> client.invoke(fields)), current.thread())
                     .get(limit.toNanos(), TimeUnit.NANOSECONDS);
-            return replyOf(request, answer);
+            Reply reply = replyOf(request, answer);
+            hasAnswered = true;
+            if (reply.answer() != null) {
+                hasSucceeded = true;
+            }
+            return reply;
         } catch (ExecutionException failed) {
             Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
             if (cause instanceof Malformed) {
@@ -151,6 +174,7 @@ final class AttachedClient implements AutoCloseable {
     }
 
     private Reply replace(Exception failure) {
+        lastFailure = String.valueOf(failure.getMessage());
         disconnect();
         ProcessRecovery.pause(BEFORE_REPLACEMENT);
         return new Reply(null, failure);

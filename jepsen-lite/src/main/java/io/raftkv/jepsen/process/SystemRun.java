@@ -65,6 +65,7 @@ final class SystemRun implements World, Retelling {
     private final SystemMachines machines;
     private final SystemServers servers;
     private final SystemFaults faults;
+    private final ServerAnswers answers;
     private final ProcessNemesis nemesis;
     private final RunTimer timer = new RunTimer();
     private final TimedLog clientLog = new TimedLog();
@@ -109,6 +110,7 @@ final class SystemRun implements World, Retelling {
             clients.add(client);
             temp.atEnd(client::close);
         }
+        this.answers = new ServerAnswers(clients, servers, world.connector() == null);
         temp.atEnd(() -> isOver = true);
     }
 
@@ -274,7 +276,7 @@ final class SystemRun implements World, Retelling {
     private EventType perform(AttachedClient client, ClientProcess process, NodeRequest request) {
         serverOfProcess.put(process.number(), client.server());
         process.invoke(request);
-        Reply reply = client.ask(request);
+        Reply reply = answers.ask(client, request);
         return process.complete(reply.answer(), reply.failure());
     }
 
@@ -316,6 +318,7 @@ final class SystemRun implements World, Retelling {
                         ? new Verdict.Valid("no server ended by itself")
                         : new Verdict.Invalid(exits.getFirst())));
         findings.add(new Finding(SystemWorld.FAULTS, timer.verdict(faults.summary())));
+        answers.verdict(answering).ifPresent(verdict -> findings.add(new Finding(SystemWorld.ANSWERS, verdict)));
     }
 
     /** Repeats the final reads of sets and counters until they are right and confirmed. The checker judges wrong ones. */
@@ -352,8 +355,9 @@ final class SystemRun implements World, Retelling {
     /** If writes never worked, the client is the likely cause, and the faults are not. */
     private Verdict notRecovered(String objection) {
         boolean hasEverWritten = history().events().stream()
-                .anyMatch(event ->
-                        event.type() == EventType.OK && !event.isNemesis() && writes(event.function(), event.value()));
+                .anyMatch(event -> event.type() == EventType.OK
+                        && !event.isNemesis()
+                        && ServerAnswers.writes(event.function(), event.value()));
         return !hasEverWritten && objection.startsWith(NO_WRITE)
                 ? new Verdict.Unknown("before and after the faults, " + objection + "; see logs/clients.log")
                 : new Verdict.Invalid(
@@ -404,16 +408,10 @@ final class SystemRun implements World, Retelling {
     private NodeRequest anyWrite() {
         var random = new SplittableRandom(plan.spec().seed() + turns.get());
         return Stream.generate(() -> next(0, random))
-                .filter(request -> !request.function().equals("cas") && writes(request.function(), request.value()))
+                .filter(request ->
+                        !request.function().equals("cas") && ServerAnswers.writes(request.function(), request.value()))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static boolean writes(String function, @Nullable Object value) {
-        if (function.equals("txn") && value instanceof List<?> steps) {
-            return steps.stream().anyMatch(step -> step instanceof List<?> parts && !"r".equals(parts.getFirst()));
-        }
-        return !function.endsWith("read");
     }
 
     private Verdict check() {

@@ -44,6 +44,8 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
     private final Set<Long> paused = ConcurrentHashMap.newKeySet();
     private final List<String> unexpectedExits = new ArrayList<>();
     private boolean isClosed;
+    private long outages;
+    private volatile long outage;
 
     /**
      * Starts nothing yet.
@@ -118,6 +120,7 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
         if (isClosed || running.containsKey(id)) {
             return;
         }
+        outage = 0;
         ServerLocation server = place(id);
         Probe ready = system.ready();
         String awaited =
@@ -140,7 +143,20 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
     @Override
     public synchronized boolean kill(long id) {
         recordExits();
-        return stop(id) != null;
+        boolean wasRunning = stop(id) != null;
+        noteOutage();
+        return wasRunning;
+    }
+
+    private void noteOutage() {
+        if (outage == 0 && paused.containsAll(running.keySet())) {
+            outage = ++outages;
+        }
+    }
+
+    /** A number for the present period in which all servers are killed or paused; 0 if one runs. Any thread may ask. */
+    long outage() {
+        return outage;
     }
 
     private @Nullable Incarnation stop(long id) {
@@ -160,12 +176,14 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
         ProcessRecovery.pause(FOR_READERS);
         machines.watchdog().update();
         processesOf(id).forEach(TestedProcess::pause);
+        noteOutage();
         return true;
     }
 
     @Override
     public synchronized void resume(long id) {
         if (paused.remove(id)) {
+            outage = 0;
             ProcessRecovery.pause(FOR_READERS);
             processesOf(id).forEach(TestedProcess::resume);
         }

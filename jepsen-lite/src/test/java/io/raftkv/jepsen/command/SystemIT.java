@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,6 +15,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SystemIT {
     private static final String CLIENT = "python3 client.py ${address} ${port}";
     private static final String SPLIT = "2000ms partition-one start partition-one S2 S1 S3\n";
+    private static final String PAUSE = "1000ms pause start pause S3\n";
 
     @TempDir
     private Path directory;
@@ -155,7 +160,7 @@ class SystemIT {
         Path server = directory.resolve("server.py");
         Files.writeString(server, Files.readString(server).replace(" and values.get(key) != request[\"from\"]", ""));
 
-        Printed printed = run(file, "1000ms pause start pause S3\n");
+        Printed printed = run(file, PAUSE);
 
         assertThat(printed.status()).as(printed.text()).isEqualTo(2);
         assertThat(printed.text()).contains("requests of the type cas succeeded");
@@ -175,14 +180,85 @@ class SystemIT {
     }
 
     @Test
+    void serversWhoseClientsAlwaysDieWereNotTested() throws IOException {
+        Printed printed = run(system("sh -c 'test ${name} = n1 && exec " + CLIENT + "'", ""), PAUSE);
+
+        assertThat(printed.status()).as(printed.text()).isEqualTo(2);
+        assertThat(printed.text()).contains("nothing was tested at n2, n3");
+    }
+
+    @Test
+    void serversThatRefuseEverythingAreNamedInAGoodRun() throws IOException {
+        Path server = directory.resolve("server.py");
+        Files.writeString(
+                server, Files.readString(server).replace("else forward)", "else lambda _: {'type': 'fail'})"));
+
+        Printed printed = run(system(CLIENT, ""), PAUSE);
+
+        assertThat(printed.status()).as(printed.text()).isZero();
+        assertThat(printed.text()).contains("warning: n2, n3 never answered ok");
+    }
+
+    @Test
+    void aWriteWhileAllServersAreStoppedShowsThatTheSignalsMissedThem() throws IOException {
+        Path file = system(CLIENT, "");
+        Files.writeString(directory.resolve("start.sh"), "(setsid \"$@\" &); exec sleep 1000");
+        Files.writeString(file, Files.readString(file).replace("start: ", "start: sh start.sh "));
+
+        Printed printed = run(file, "0ms pause start pause S1\n0ms pause start pause S2\n0ms pause start pause S3\n");
+
+        assertThat(printed.status()).as(printed.text()).isEqualTo(2);
+        assertThat(printed.text()).contains("accepted a write while all servers were killed or paused");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 2"})
+    void aSearchExcusesOnlyOneCrashThatDoesNotComeAgain(int crashes, int status) throws IOException {
+        var world = SystemWorld.of(SystemFile.read(system(CLIENT, "")), null, null, note -> {});
+        Path server = directory.resolve("server.py");
+        Path trigger = directory.resolve("crash");
+        // Only a cas crashes it, so it has started before.
+        Files.writeString(server, Files.readString(server).replace("def forward(request):\n", """
+                def forward(request):
+                    if name == "n2" and request["type"] == "cas" and os.path.exists("%1$s"):
+                        print("panic", flush=True)
+                        os.remove("%1$s")
+                        os._exit(2)
+                """.formatted(trigger)));
+        var text = new StringWriter();
+        var out = new PrintWriter(text, true);
+        var seed = new AtomicLong();
+
+        int code = new SystemSearch(
+                        world,
+                        new RunReport(out, out, null, "", Files.createDirectory(directory.resolve("report")), false))
+                .search(
+                        next -> {
+                            if (seed.incrementAndGet() <= crashes) {
+                                assertThatNoException().isThrownBy(() -> Files.createFile(trigger));
+                            }
+                            return world.system().test("none", next).time(Duration.ofSeconds(3));
+                        },
+                        1,
+                        () -> seed.get() <= crashes,
+                        null);
+
+        assertThat(code).as(text.toString()).isEqualTo(status);
+        assertThat(text.toString()).contains("a server ended by itself in " + crashes);
+        assertThat(report("unconfirmed/logs/n2.log")).contains("panic");
+    }
+
+    @Test
     void aServerThatDoesNotStartIsShownWithItsOutput() throws IOException {
         Path file = system(CLIENT, "");
+        Files.writeString(Files.createDirectory(directory.resolve("report")).resolve("run.json"), "{}");
         Files.writeString(directory.resolve("server.py"), "raise SystemExit('unknown flag')");
 
         Printed printed = run(file, SPLIT);
 
         assertThat(printed.status()).isEqualTo(2);
-        assertThat(printed.text()).contains("before any fault, n", "exit status 1", "unknown flag");
+        assertThat(printed.text())
+                .contains("before any fault, n", "exit status 1", "unknown flag", "is that of an earlier run");
     }
 
     @Test

@@ -1,0 +1,98 @@
+package io.raftkv.jepsen.process;
+
+import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.node.NodeRequest;
+import io.raftkv.jepsen.node.NodeRequest.Reply;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Judges from the answers of their clients whether the servers of a described system took part in a run, and in its faults. */
+final class ServerAnswers {
+    private final List<AttachedClient> clients;
+    private final SystemServers servers;
+    private final boolean hasPrograms;
+
+    /** A server whose client was told of a write while none should have run; empty if there is none. */
+    private volatile String wroteInOutage = "";
+
+    /** @param hasPrograms false if the clients are lambdas, which may throw where a program must answer */
+    ServerAnswers(List<AttachedClient> clients, SystemServers servers, boolean hasPrograms) {
+        this.clients = clients;
+        this.servers = servers;
+        this.hasPrograms = hasPrograms;
+    }
+
+    /** Whether an operation changes the state of the servers. */
+    static boolean writes(String function, @Nullable Object value) {
+        if (function.equals("txn") && value instanceof List<?> steps) {
+            return steps.stream().anyMatch(step -> step instanceof List<?> parts && !"r".equals(parts.getFirst()));
+        }
+        return !function.endsWith("read");
+    }
+
+    /** Lets a client perform a request. Any thread may call it. */
+    Reply ask(AttachedClient client, NodeRequest request) {
+        long outage = servers.outage();
+        Reply reply = client.ask(request);
+        // A client may hand out ids that it has fetched before.
+        boolean needsServer = writes(request.function(), request.value())
+                && !request.function().equals("generate");
+        if (needsServer && reply.answer() != null && outage != 0 && outage == servers.outage()) {
+            wroteInOutage = client.server();
+        }
+        return reply;
+    }
+
+    /**
+     * Unknown, or valid with a warning; empty if there is nothing to say.
+     *
+     * @param answeredFinalReads the names of those servers
+     */
+    Optional<Verdict> verdict(Set<String> answeredFinalReads) {
+        if (!wroteInOutage.isEmpty()) {
+            return Optional.of(
+                    new Verdict.Unknown(
+                            wroteInOutage + " accepted a write while all servers were killed or paused, so"
+                                    + " the signals have missed them; start must not leave a daemon, and the client must wait for its server"));
+        }
+        return mutePrograms().or(() -> warning(answeredFinalReads));
+    }
+
+    private Optional<Verdict> mutePrograms() {
+        var mute = serversWithout(AttachedClient::hasAnswered);
+        return clients.stream()
+                .filter(client -> hasPrograms && mute.contains(client.server()))
+                .findFirst()
+                .map(client -> new Verdict.Unknown("nothing was tested at " + String.join(", ", mute)
+                        + ", where no client ever printed an answer: " + client.lastFailure()
+                        + "; see logs/clients.log, and answer fail or info if a server refuses"));
+    }
+
+    /** Many systems serve only at their leader, so a server that refuses everything is no reason to fail. */
+    private Optional<Verdict> warning(Set<String> answeredFinalReads) {
+        var never = serversWithout(AttachedClient::hasSucceeded);
+        var noMore = serversWithout(
+                client -> never.contains(client.server()) || answeredFinalReads.contains(client.server()));
+        String text = Stream.of(
+                        never.isEmpty() ? "" : String.join(", ", never) + " never answered ok",
+                        noMore.isEmpty() ? "" : String.join(", ", noMore) + " did not answer the final reads")
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+        return text.isEmpty() ? Optional.empty() : Optional.of(new Verdict.Valid("warning: " + text));
+    }
+
+    /** The servers of which no client has a property, in their order. */
+    private List<String> serversWithout(Predicate<AttachedClient> property) {
+        var with = clients.stream().filter(property).map(AttachedClient::server).collect(Collectors.toSet());
+        return clients.stream()
+                .map(AttachedClient::server)
+                .distinct()
+                .filter(server -> !with.contains(server))
+                .toList();
+    }
+}
