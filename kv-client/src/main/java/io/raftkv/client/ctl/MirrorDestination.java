@@ -7,12 +7,14 @@ import io.raftkv.client.Get;
 import io.raftkv.client.GetResult;
 import io.raftkv.client.Header;
 import io.raftkv.client.KeyRange;
+import io.raftkv.client.KeyValue;
 import io.raftkv.client.Op;
 import io.raftkv.client.OutcomeUnknownException;
 import io.raftkv.client.Put;
 import io.raftkv.client.Txn;
 import io.raftkv.client.TxnResult;
 import io.raftkv.client.UnavailableException;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class MirrorDestination {
     /** With more candidates for the fence, deletions make it less often necessary to read new ones. */
     private static final int MAX_CANDIDATES = 100;
+
+    /** After so many fences that others have changed, a transaction is sent without one. */
+    private static final int MAX_BROKEN_FENCES = 3;
 
     /** Waits before the next attempt. */
     interface Pause {
@@ -51,7 +56,7 @@ final class MirrorDestination {
 
     private @Nullable Header lastAnswer;
 
-    /** @param warnings receives a line when the destination stops accepting changes, and when it accepts them again */
+    /** @param warnings receives lines for the user */
     MirrorDestination(
             Function<Get, GetResult> reads,
             Function<Txn, TxnResult> writes,
@@ -72,9 +77,14 @@ final class MirrorDestination {
      */
     void commit(List<Op> operations) throws InterruptedException {
         boolean hasWaited = false;
-        for (boolean isDone = false; !isDone; ) {
+        int brokenFences = 0;
+        while (true) {
             try {
-                isDone = attempt(operations);
+                endDoubt();
+                if (brokenFences < MAX_BROKEN_FENCES ? attempt(operations) : writeWithoutFence(List.of(), operations)) {
+                    break;
+                }
+                brokenFences++;
             } catch (OutcomeUnknownException | UnavailableException noAnswer) {
                 if (!hasWaited) {
                     warnings.accept("waiting for the destination: " + noAnswer.getMessage());
@@ -88,45 +98,66 @@ final class MirrorDestination {
         }
     }
 
-    /** Returns false if the fence has changed, so that nothing was written. */
-    private boolean attempt(List<Op> operations) {
+    private void endDoubt() {
         if (inDoubt != null) {
             write(Txn.when(inDoubt).then(Put.of(inDoubt.key(), ByteString.EMPTY).keeping(Put.Kept.BOTH)));
             inDoubt = null;
         }
+    }
+
+    /** Returns false if a condition was false, so that nothing was written. */
+    private boolean attempt(List<Op> operations) {
+        boolean isOwn = !candidates.isEmpty();
         if (candidates.isEmpty()) {
-            var found = reads.apply(Get.of(copies).limit(MAX_CANDIDATES).content(Get.Content.KEYS));
-            requireSameHistory(found.header());
-            found.pairs().forEach(pair -> candidates.put(pair.key(), pair.modRevision()));
+            // Some may belong to other programs. The oldest is the least likely to change.
+            read(Get.of(copies).limit(MAX_CANDIDATES)).pairs().stream()
+                    .sorted(Comparator.comparingLong(KeyValue::modRevision).reversed())
+                    .forEach(pair -> candidates.put(pair.key(), pair.modRevision()));
         }
         if (candidates.isEmpty()) {
-            return writeFirstKeys(operations);
+            // The absence of a key is a weaker condition than a fence, because it can become true again.
+            var firstPut = operations.stream()
+                    .filter(Put.class::isInstance)
+                    .map(Put.class::cast)
+                    .findFirst();
+            return firstPut.isEmpty()
+                    || writeWithoutFence(List.of(Compare.absent(firstPut.get().key())), operations);
         }
-        var fence = Compare.modRevisionEquals(
-                candidates.lastEntry().getKey(), candidates.lastEntry().getValue());
+        var fence = candidates.lastEntry();
+        var unchanged = Compare.modRevisionEquals(fence.getKey(), fence.getValue());
         try {
-            return write(new Txn(List.of(fence), operations, List.of()));
+            if (write(new Txn(List.of(unchanged), operations, List.of()))) {
+                return true;
+            }
         } catch (OutcomeUnknownException noAnswer) {
-            inDoubt = fence;
+            inDoubt = unchanged;
+            throw noAnswer;
+        }
+        var now = read(Get.of(fence.getKey())).first();
+        if (now != null && now.modRevision() < fence.getValue()) {
+            throw restored();
+        } else if (isOwn) {
+            warnings.accept(
+                    "another program writes to the destination, or it was restored; the copies may differ from the source");
+        }
+        return false;
+    }
+
+    private boolean writeWithoutFence(List<Compare> conditions, List<Op> operations) {
+        try {
+            return write(new Txn(conditions, operations, List.of()));
+        } catch (OutcomeUnknownException noAnswer) {
+            warnings.accept(
+                    "a write got no answer, and may be executed after later ones; restart the server that has not"
+                            + " answered, and compare the keys before you switch");
             throw noAnswer;
         }
     }
 
-    /** Without any key there is no fence. The absence of a key is a weaker condition, because it can become true again. */
-    private boolean writeFirstKeys(List<Op> operations) {
-        for (Op operation : operations) {
-            if (operation instanceof Put put) {
-                try {
-                    return write(new Txn(List.of(Compare.absent(put.key())), operations, List.of()));
-                } catch (OutcomeUnknownException noAnswer) {
-                    warnings.accept(
-                            "the first write to the empty destination got no answer, and may be executed after later"
-                                    + " ones; restart the server that has not answered, and compare the keys before you switch");
-                    throw noAnswer;
-                }
-            }
-        }
-        return true; // there is nothing to delete
+    private GetResult read(Get get) {
+        GetResult result = reads.apply(get.content(Get.Content.KEYS));
+        requireSameHistory(result.header());
+        return result;
     }
 
     /** Returns whether the condition was true, and keeps the candidates up to date. */
@@ -153,10 +184,14 @@ final class MirrorDestination {
     private void requireSameHistory(Header answer) {
         if (lastAnswer != null
                 && (answer.clusterId() != lastAnswer.clusterId() || answer.revision() < lastAnswer.revision())) {
-            throw new LostException(
-                    "the destination was replaced or restored, and may lack earlier copies: delete those that it"
-                            + " has, then run make-mirror again without --rev");
+            throw restored();
         }
         lastAnswer = answer;
+    }
+
+    private static LostException restored() {
+        return new LostException(
+                "the destination was replaced or restored, and may lack earlier copies: delete those that it"
+                        + " has, then run make-mirror again without --rev");
     }
 }

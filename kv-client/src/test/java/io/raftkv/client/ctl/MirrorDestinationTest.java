@@ -86,6 +86,35 @@ class MirrorDestinationTest {
         destination.commit(List.of(Put.of("c", "1")));
 
         assertThat(contents()).containsOnlyKeys("a", "c");
+        assertThat(warnings).singleElement().asString().contains("another program writes");
+    }
+
+    @Test
+    void aBusyKeyOfAnotherProgramDoesNotHoldTheMirrorUp() throws InterruptedException {
+        Runnable other = () -> execute(Txn.when().then(Put.of("busy", "")));
+        other.run();
+        hangs = () -> {
+            other.run();
+            assertThat(revision).isLessThan(100);
+            return false;
+        };
+
+        destination.commit(List.of(Put.of("a", "1")));
+        destination.commit(List.of(Put.of("b", "1")));
+
+        assertThat(contents()).containsOnlyKeys("busy", "a", "b");
+    }
+
+    @Test
+    void aDestinationThatWasRestoredWithAHigherRevisionEndsTheMirror() throws InterruptedException {
+        destination.commit(List.of(Put.of("a", "1")));
+        var backup = Map.copyOf(store);
+        destination.commit(List.of(Put.of("a", "2")));
+        store.putAll(backup);
+        revision += 1_000;
+
+        assertThatThrownBy(() -> destination.commit(List.of(Put.of("b", "1"))))
+                .hasMessageContaining("replaced or restored");
     }
 
     @Test
@@ -115,8 +144,12 @@ class MirrorDestinationTest {
                         pair -> pair.key().toStringUtf8(), pair -> pair.value().toStringUtf8()));
     }
 
-    private GetResult read(Get all) {
-        return new GetResult(header(), List.copyOf(store.values()), false, store.size());
+    private GetResult read(Get get) {
+        var pairs = store.values().stream()
+                .filter(pair ->
+                        get.range().equals(KeyRange.all()) || get.range().key().equals(pair.key()))
+                .toList();
+        return new GetResult(header(), pairs, false, pairs.size());
     }
 
     private TxnResult write(Txn txn) {
