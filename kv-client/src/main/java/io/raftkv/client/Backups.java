@@ -109,8 +109,9 @@ public final class Backups {
 
     /**
      * The random numbers that the initial members of the cluster drew at its bootstrap, by their ids, as far as the member at
-     * this endpoint knows them. If two members have different numbers for an id, they come from two bootstraps, although their
-     * cluster id is the same. Empty if the member runs a release without these numbers, or if such a release formed the cluster.
+     * this endpoint knows them; and under 0, a hash of those members. If two members have different numbers under a key, they come
+     * from two bootstraps, although their cluster id is the same. Empty if the member runs a release without these numbers, or if
+     * such a release formed the cluster.
      */
     public Map<Long, Long> nonces(Endpoint endpoint) {
         return askForLog(endpoint, "", 0).getNoncesMap();

@@ -167,7 +167,7 @@ class ClusterBackupIT {
     }
 
     @Test
-    void endpointsOfTwoClustersAreRefused() {
+    void endpointsOfTwoClustersAreRefusedAlsoIfOneRequiresUsers() {
         try (var one = new OperatedCluster(directory.resolve("one"), 1);
                 var other = new OperatedCluster(directory.resolve("other"), 1)) {
             one.start(1);
@@ -175,6 +175,10 @@ class ClusterBackupIT {
             String both = "--endpoints=" + one.endpoint(1) + "," + other.endpoint(1);
 
             assertThat(one.kvctl(1, both + " snapshot save " + backup).failed()).contains("belong to two clusters");
+
+            fill(other, "default", "p");
+            assertThat(one.kvctl(1, AS_ROOT + both + " snapshot save " + backup).failed())
+                    .contains(other.endpoint(1) + " requires users and " + one.endpoint(1) + " does not");
             assertThat(backup).doesNotExist();
         }
     }

@@ -5,7 +5,9 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
+import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Which cluster the member at an endpoint belongs to. A backup must not choose among two clusters: after a restore, an old
@@ -21,11 +23,16 @@ record Origin(Endpoint endpoint, long clusterId, Map<Long, Long> nonces) {
     }
 
     /** Asks the member for its nonces, with a client of the first keyspace. */
-    Origin withNonces(KvClient client) {
+    Origin withNonces(KvClient client, PrintWriter errors) {
         try {
             return new Origin(endpoint, clusterId, client.backups().nonces(endpoint));
         } catch (KvException untold) {
-            return this; // it is an etcd, or would not send a snapshot to this user either
+            // The others come from an etcd, or from a member that would not send a snapshot to this user either.
+            if (Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED").contains(untold.code())) {
+                errors.println("WARNING: " + endpoint + " has not told which bootstrap it comes from: "
+                        + Escapes.of(untold.getMessage()));
+            }
+            return this;
         }
     }
 

@@ -3,8 +3,8 @@ package io.raftkv.client.ctl;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
-import io.raftkv.client.MemberStatus;
 import io.raftkv.client.SnapshotResult;
+import io.raftkv.client.ctl.BackupEndpoints.Answer;
 import io.raftkv.common.LockFile;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,11 +19,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,8 +31,6 @@ import picocli.CommandLine.Parameters;
 final class SnapshotCommands extends Subcommand {
     private static final Set<StandardOpenOption> NEW_FILE =
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-
-    private record Answer(Endpoint endpoint, MemberStatus status) {}
 
     static CommandLine of() {
         return new CommandLine(new SnapshotCommands())
@@ -59,42 +54,28 @@ final class SnapshotCommands extends Subcommand {
         // Two commands would share NAME.part, and one could publish what the other has only begun.
         try (var unused = LockFile.of(file.resolveSibling(file.getFileName() + ".part.lock"));
                 var client = isOfAll ? kvctl().connectToFirstKeyspace() : kvctl().connect()) {
-            var answering = answering(client);
+            var asked = BackupEndpoints.ask(client, err());
             // The user of another keyspace may not ask for nonces, and the audit log would record each attempt.
             boolean isOfFirst = isOfAll || Set.of("", BackupCatalog.FIRST).contains(kvctl().keyspace());
-            var origins = answering.stream()
+            var origins = asked.answering().stream()
                     .map(each -> Origin.of(each.endpoint(), each.status()))
-                    .map(each -> isOfFirst ? each.withNonces(client) : each)
+                    .map(each -> isOfFirst ? each.withNonces(client, err()) : each)
                     .toList();
-            if (!isOneCluster(origins)) {
+            var objection = asked.whyNotOneCluster(origins);
+            if (objection.isPresent()) {
+                err().println("kvctl snapshot save: nothing was saved, because " + objection.get()
+                        + "; see kvctl diagnose, and give only the --endpoints of the one to save");
                 return 1;
             }
             if (isOfAll) {
                 return new ClusterBackup(kvctl(), client, origins, err()).saveAs(file) ? 0 : 1;
             }
-            saveOne(client, answering, file);
+            saveOne(client, asked.answering(), file);
             return 0;
         } catch (IOException e) {
             err().println("kvctl snapshot save: cannot write " + file + ": " + reason(e));
             return 1;
         }
-    }
-
-    /** Says why if not. */
-    private boolean isOneCluster(List<Origin> origins) {
-        for (Origin one : origins) {
-            var other = origins.stream().filter(one::differsFrom).findFirst().orElse(null);
-            if (other != null) {
-                err().println("kvctl snapshot save: nothing was saved, because " + one.endpoint() + " and "
-                        + other.endpoint()
-                        + (one.clusterId() == other.clusterId()
-                                ? " come from two bootstraps"
-                                : " belong to two clusters")
-                        + "; see kvctl diagnose, and give only the --endpoints of the one to save");
-                return false;
-            }
-        }
-        return true;
     }
 
     private void saveOne(KvClient client, List<Answer> answering, Path file) throws IOException {
@@ -121,18 +102,6 @@ final class SnapshotCommands extends Subcommand {
                     + " has all acknowledged writes; see kvctl diagnose");
         }
         warnOfOtherKeyspaces(endpoint);
-    }
-
-    /** Those with the latest data first. */
-    private static List<Answer> answering(KvClient client) {
-        var asked = client.endpoints().stream()
-                .map(endpoint -> client.statusAsync(endpoint)
-                        .handle((status, down) -> Stream.ofNullable(status).map(its -> new Answer(endpoint, its))))
-                .toList();
-        return asked.stream()
-                .flatMap(CompletableFuture::join)
-                .sorted(Comparator.comparingLong(each -> -each.status().raftAppliedIndex()))
-                .toList();
     }
 
     private boolean isCurrent(Endpoint endpoint) {
