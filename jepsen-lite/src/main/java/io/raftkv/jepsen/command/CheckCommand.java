@@ -258,12 +258,15 @@ final class CheckCommand extends Subcommand {
 
     private static boolean readsLackTheKey(List<Operation> operations) {
         var keyless = operations.stream()
-                .map(Operation::invocation)
-                .filter(event -> event.key() == null)
+                .filter(operation -> operation.invocation().key() == null && operation.outcome() != EventType.FAIL)
                 .toList();
-        return !keyless.isEmpty()
-                && keyless.stream().allMatch(event -> List.of("read", "get").contains(event.function()))
-                && !blindWrites(operations).isEmpty();
+        var writes = blindWrites(operations);
+        return keyless.stream().anyMatch(operation -> operation.outcome() == EventType.OK)
+                && keyless.stream()
+                        .allMatch(operation -> List.of("read", "get")
+                                .contains(operation.invocation().function()))
+                && !writes.isEmpty()
+                && writes.stream().allMatch(write -> write.key() != null);
     }
 
     private static boolean writesOnlyPairs(List<Operation> operations) {

@@ -114,9 +114,11 @@ class CheckCommandTest extends CommandTest {
                 {"process":0,"type":"ok","f":"write","key":"a","value":1}
                 {"process":1,"type":"invoke","f":"read"}
                 {"process":1,"type":"ok","f":"read","value":null}
+                {"process":1,"type":"invoke","f":"cas","value":[1,2]}
+                {"process":1,"type":"fail","f":"cas","value":[1,2]}
                 """);
 
-        assertThat(run("check", "--format=jsonl", "--model=register", file.toString()))
+        assertThat(run("check", "--format=jsonl", "--model=cas-register", file.toString()))
                 .isEqualTo(2);
         assertThat(text(err)).contains("some reads have none");
     }
