@@ -122,7 +122,7 @@ final class SystemSearch {
             String counts = good + " of " + runs + " runs were good" + lack
                     + (crashes == 0
                             ? ""
-                            : "; a server ended by itself in " + crashes + ", but not when they were repeated");
+                            : "; a server ended by itself in " + crashes + ", which no second run has confirmed");
             out.printf("%s: no violation in %.1f s; %s%n", isGood ? "good" : "unknown", seconds, counts);
             if (!isGood) {
                 ci.addError(good == 0 ? "no run had a verdict" : counts);

@@ -17,9 +17,6 @@ final class ServerAnswers {
     private final SystemServers servers;
     private final boolean hasPrograms;
 
-    /** A server whose client was told of a write while none should have run; empty if there is none. */
-    private volatile String wroteInOutage = "";
-
     /** @param hasPrograms false if the clients are lambdas, which may throw where a program must answer */
     ServerAnswers(List<AttachedClient> clients, SystemServers servers, boolean hasPrograms) {
         this.clients = clients;
@@ -35,7 +32,11 @@ final class ServerAnswers {
         return !function.endsWith("read");
     }
 
-    /** Lets a client perform a request. Any thread may call it. */
+    /**
+     * Lets a client perform a request. Any thread may call it.
+     *
+     * @throws HarnessException if the answer shows that faults do not reach the servers, so that no run can prove anything
+     */
     Reply ask(AttachedClient client, NodeRequest request) {
         long outage = servers.outage();
         Reply reply = client.ask(request);
@@ -43,7 +44,9 @@ final class ServerAnswers {
         boolean needsServer = writes(request.function(), request.value())
                 && !request.function().equals("generate");
         if (needsServer && reply.answer() != null && outage != 0 && outage == servers.outage()) {
-            wroteInOutage = client.server();
+            throw new HarnessException(
+                    client.server() + " accepted a write while all servers were killed or paused, so"
+                            + " the signals have missed them; start must not leave a daemon, and the client must wait for its server");
         }
         return reply;
     }
@@ -54,12 +57,6 @@ final class ServerAnswers {
      * @param answeredFinalReads the names of those servers
      */
     Optional<Verdict> verdict(Set<String> answeredFinalReads) {
-        if (!wroteInOutage.isEmpty()) {
-            return Optional.of(
-                    new Verdict.Unknown(
-                            wroteInOutage + " accepted a write while all servers were killed or paused, so"
-                                    + " the signals have missed them; start must not leave a daemon, and the client must wait for its server"));
-        }
         return mutePrograms().or(() -> warning(answeredFinalReads));
     }
 

@@ -29,7 +29,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     /** The name of the finding that says which faults took effect. */
     public static final String FAULTS = "faults";
 
-    /** The name of the finding about servers that did not answer, or did so in spite of a fault. Most runs have none. */
+    /** The name of the finding about servers that did not answer. Most runs have none. */
     public static final String ANSWERS = "answers";
 
     /** A leader that is cut off, one that wakes up deposed, and the same with a server that forgets. */
