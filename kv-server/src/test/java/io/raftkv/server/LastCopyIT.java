@@ -109,13 +109,42 @@ class LastCopyIT {
     }
 
     @Test
+    void replicaInStorageThatWasMovedAsideIsNotGivenUpInSilence() throws IOException {
+        cluster.stop(2, 3);
+        DirectoryTree.delete(cluster.data(2).resolve("keyspaces"));
+        Files.writeString(cluster.data(3).resolve("keyspaces/store/CURRENT"), "nonsense");
+        cluster.start(2, 3);
+        awaitList("events, no majority, , n1 n2(lost) n3(lost)");
+
+        assertThat(cluster.kvctl(1, "keyspace status events").text())
+                .contains("on n3 is lost, because its data may be in");
+        assertThat(cluster.kvctl(1, "keyspace recover events --confirm=events").failed())
+                .contains("the replica on n3 cannot run, but may have the latest writes");
+        cluster.kvctl(1, "keyspace recover events --confirm=events --give-up-damaged")
+                .ok();
+        assertHasData("events");
+
+        cluster.stop(3);
+        assertThat(kvutl("recover --dry-run " + cluster.data(3)).text())
+                .contains("solo: it may be in " + cluster.data(3).resolve("damaged-"));
+    }
+
+    @Test
+    void adviceForOneDamagedReplicaIsNotToRebuildItsMember() throws IOException {
+        cluster.stop(3);
+        damageVotes(3);
+        cluster.start(3);
+        awaitList("solo, no majority, , n3(lost)");
+
+        assertThat(cluster.kvctl(1, "keyspace status solo").text())
+                .contains("it cannot start")
+                .doesNotContain("Rebuild");
+    }
+
+    @Test
     void damagedReplicasAreNamedAndReplacedWhileTheServersRun() throws IOException {
         cluster.stop(2);
-        try (var replicas = Files.list(cluster.data(2).resolve("keyspaces/raft/replicas"))) {
-            for (Path replica : replicas.toList()) {
-                Files.write(replica.resolve("vote"), new byte[8192]);
-            }
-        }
+        damageVotes(2);
         assertThat(kvutl("diagnose --data-dir=" + cluster.data(2)).failed())
                 .contains("the keyspace events in " + cluster.data(2) + " is damaged");
         awaitReplacement(2);
@@ -136,6 +165,14 @@ class LastCopyIT {
         assertThat(cluster.kvctl(1, "diagnose --interval=1ms").failed())
                 .contains("the keyspace solo refuses puts because of the alarm NOSPACE");
         assertThat(cluster.page(3, "/health")).contains("\"solo\":\"ALARM NOSPACE\"");
+    }
+
+    private void damageVotes(int member) throws IOException {
+        try (var replicas = Files.list(cluster.data(member).resolve("keyspaces/raft/replicas"))) {
+            for (Path replica : replicas.toList()) {
+                Files.write(replica.resolve("vote"), new byte[8192]);
+            }
+        }
     }
 
     private void awaitReplacement(int member) {

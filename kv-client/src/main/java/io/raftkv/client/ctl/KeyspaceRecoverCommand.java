@@ -62,6 +62,7 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
                             + (best.log().lastIndex() - best.log().appliedIndex())
                             + " entries were not known to be committed"));
             Path file = Files.createTempFile("kvctl-recover-", ".db");
+            file.toFile().deleteOnExit(); // after Ctrl-C
             try {
                 if (!flags.isDryRun()) {
                     try (var direct = connect(best.endpoint());

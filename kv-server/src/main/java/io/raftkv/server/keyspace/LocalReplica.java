@@ -35,6 +35,7 @@ final class LocalReplica {
     private static final long FOUNDERS_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final String MISSING = "its data is missing";
+    private static final String MOVED_ASIDE = "its data may be in a directory damaged-* in the data directory there";
     private static final String DAMAGED = "its data is damaged or incomplete";
 
     private final Replica replica;
@@ -76,7 +77,7 @@ final class LocalReplica {
 
     /** Whether its successor on this machine would probably fail in the same way. */
     boolean hasFailed() {
-        return !List.of("", MISSING, DAMAGED, Assignment.NEVER_USED, Assignment.LOST_ENTRIES)
+        return !List.of("", MISSING, MOVED_ASIDE, DAMAGED, Assignment.NEVER_USED, Assignment.LOST_ENTRIES)
                 .contains(trouble);
     }
 
@@ -115,11 +116,19 @@ final class LocalReplica {
             } else if (site.has(replica) || isAdopted(keyspace)) {
                 start(new Launch(keyspace, replica), now);
             } else if (isCurrent) { // otherwise it may just have been removed
-                suffer(keyspace, site.list().contains(replica) ? DAMAGED : MISSING, now);
+                suffer(keyspace, whyItIsAbsent(), now);
             }
         } catch (RuntimeException e) {
             suffer(keyspace, "it cannot start: " + reasonOf(e), now);
         }
+    }
+
+    /** {@code kvctl keyspace recover} gives up a replica without asking only if it is {@link #MISSING}. */
+    private String whyItIsAbsent() {
+        if (site.list().contains(replica)) {
+            return DAMAGED;
+        }
+        return site.hasFormerStorage() ? MOVED_ASIDE : MISSING;
     }
 
     private boolean isAdopted(Keyspace keyspace) {
@@ -284,7 +293,9 @@ final class LocalReplica {
         failure = null;
     }
 
+    /** Leaves out the library's advice to rebuild the member, which is wrong for one replica. */
     static String reasonOf(Throwable cause) {
-        return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        return Objects.requireNonNullElse(cause.getMessage(), cause.toString())
+                .replaceFirst("\\. Rebuild this member .*", "");
     }
 }

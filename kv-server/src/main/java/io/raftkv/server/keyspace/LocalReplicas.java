@@ -19,6 +19,11 @@ public interface LocalReplicas {
     /** Whether both the directory and the store of a replica exist. False once its deletion has begun. */
     boolean has(Replica replica);
 
+    /** Whether damaged storage was moved aside and is still kept, so that a missing replica may be in it. */
+    default boolean hasFormerStorage() {
+        return false;
+    }
+
     /** Creates an empty directory and an empty store, durably. */
     void create(Replica replica);
 

@@ -186,6 +186,15 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                 && shared.rocks().ids().contains(replica.server());
     }
 
+    @Override
+    public boolean hasFormerStorage() {
+        try {
+            return !FormerData.withKeyspaces(machine.config().dataDir()).isEmpty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** The store is created last and deleted first, so {@link #list} finds every replica by its directory. */
     @Override
     public void create(Replica replica) {

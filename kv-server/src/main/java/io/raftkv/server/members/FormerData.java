@@ -14,6 +14,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,6 +89,16 @@ public record FormerData(Path dataDir, Kind kind, Path aside) {
                     "the damaged directory keyspaces cannot be moved to " + aside + ": " + FileTrouble.reason(e)
                             + ". Fix that and start again",
                     e);
+        }
+    }
+
+    /** The directories in a data directory to which the storage of its keyspaces was moved, the oldest first. */
+    public static List<Path> withKeyspaces(Path dataDir) throws IOException {
+        try (var all = Files.newDirectoryStream(dataDir, Kind.DAMAGED.word() + "-" + ANY_TIMESTAMP)) {
+            return StreamSupport.stream(all.spliterator(), false)
+                    .filter(aside -> Files.exists(aside.resolve("keyspaces")))
+                    .sorted()
+                    .toList();
         }
     }
 

@@ -10,6 +10,7 @@ import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.catalog.Assignment;
 import io.raftkv.server.catalog.Catalog;
 import io.raftkv.server.catalog.Keyspace;
+import io.raftkv.server.members.FormerData;
 import io.raftkv.server.mvcc.KvException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -99,11 +100,20 @@ final class RecoveryFromSurvivors {
                 report.accept(entry.name()
                         + ": NOT RECOVERED, no replica in these directories has data; if it is lost, restore it from a backup"
                         + (group == Catalog.FIRST_GROUP ? "" : " with 'kvctl keyspace restore'"));
+                nameFormerStorage(entry.name());
                 return entry;
             }
             return recover(group, entry, best, candidates);
         } finally {
             candidates.forEach(StoredReplica::close);
+        }
+    }
+
+    private void nameFormerStorage(String keyspace) throws IOException {
+        for (StoppedMember member : members) {
+            for (Path aside : FormerData.withKeyspaces(member.dataDir())) {
+                report.accept(keyspace + ": it may be in " + aside + "; repeat this command with that directory");
+            }
         }
     }
 

@@ -170,6 +170,11 @@ public final class StoppedMember implements AutoCloseable {
         return owner;
     }
 
+    /** Its data directory, and not the copy. */
+    Path dataDir() {
+        return original;
+    }
+
     /** See {@link StoredIdentity#nonces}. */
     public Map<Long, Long> nonces() throws IOException {
         return StoredIdentity.nonces(copy, owner);
