@@ -44,7 +44,7 @@ final class KeyspaceMistakes {
                     3,
                     ofServer(
                             "keyspace.LocalReplica",
-                            "suffer(keyspace, site.list().contains(replica) ? DAMAGED : MISSING, now);",
+                            "suffer(keyspace, whyItIsAbsent(), now);",
                             "site.create(replica);")),
             Mutant.of(
                     "a move removes the old voter before the new one votes",
