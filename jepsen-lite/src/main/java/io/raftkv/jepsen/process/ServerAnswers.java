@@ -54,7 +54,7 @@ final class ServerAnswers {
     /**
      * Unknown, or valid with a warning; empty if there is nothing to say.
      *
-     * @param answeredFinalReads the names of those servers
+     * @param answeredFinalReads the names of the servers that have done so
      */
     Optional<Verdict> verdict(Set<String> answeredFinalReads) {
         return mutePrograms().or(() -> warning(answeredFinalReads));

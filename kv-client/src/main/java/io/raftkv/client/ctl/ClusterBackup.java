@@ -176,7 +176,7 @@ final class ClusterBackup {
         Origin origin;
         try (var direct = kvctl.connectToFirstKeyspace(List.of(member))) {
             status = direct.status(member);
-            origin = Origin.of(member, status).withNonces(direct, errors);
+            origin = Origin.of(member, status).withNonces(direct);
         } catch (KvException silent) {
             errors.println("WARNING: " + member + " is left out: " + Escapes.of(silent.getMessage()));
             return false;

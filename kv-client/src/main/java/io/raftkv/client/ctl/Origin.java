@@ -5,9 +5,7 @@ import io.raftkv.client.Endpoint;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.MemberStatus;
-import java.io.PrintWriter;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Which cluster the member at an endpoint belongs to. A backup must not choose among two clusters: after a restore, an old
@@ -22,17 +20,19 @@ record Origin(Endpoint endpoint, long clusterId, Map<Long, Long> nonces) {
         return new Origin(endpoint, status.header().clusterId(), Map.of());
     }
 
-    /** Asks the member for its nonces, with a client of the first keyspace. */
-    Origin withNonces(KvClient client, PrintWriter errors) {
+    /**
+     * Asks the member for its nonces, with a client of the first keyspace.
+     *
+     * @throws KvException if it does not answer, so that nobody takes it for a member of the same bootstrap
+     */
+    Origin withNonces(KvClient client) {
         try {
             return new Origin(endpoint, clusterId, client.backups().nonces(endpoint));
         } catch (KvException untold) {
-            // The others come from an etcd, or from a member that would not send a snapshot to this user either.
-            if (Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED").contains(untold.code())) {
-                errors.println("WARNING: " + endpoint + " has not told which bootstrap it comes from: "
-                        + Escapes.of(untold.getMessage()));
+            if (!untold.code().equals("UNIMPLEMENTED")) {
+                throw untold;
             }
-            return this;
+            return this; // an etcd, or an earlier release
         }
     }
 

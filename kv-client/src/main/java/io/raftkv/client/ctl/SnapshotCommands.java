@@ -55,11 +55,12 @@ final class SnapshotCommands extends Subcommand {
         try (var unused = LockFile.of(file.resolveSibling(file.getFileName() + ".part.lock"));
                 var client = isOfAll ? kvctl().connectToFirstKeyspace() : kvctl().connect()) {
             var asked = BackupEndpoints.ask(client, err());
-            // The user of another keyspace may not ask for nonces, and the audit log would record each attempt.
-            boolean isOfFirst = isOfAll || Set.of("", BackupCatalog.FIRST).contains(kvctl().keyspace());
+            // The user of another keyspace may not ask for nonces. --all-keyspaces may compare further members later.
+            boolean isOfFirst = Set.of("", BackupCatalog.FIRST).contains(kvctl().keyspace());
+            boolean needsNonces = isOfAll || (isOfFirst && asked.answering().size() > 1);
             var origins = asked.answering().stream()
                     .map(each -> Origin.of(each.endpoint(), each.status()))
-                    .map(each -> isOfFirst ? each.withNonces(client, err()) : each)
+                    .map(each -> needsNonces ? each.withNonces(client) : each)
                     .toList();
             var objection = asked.whyNotOneCluster(origins);
             if (objection.isPresent()) {

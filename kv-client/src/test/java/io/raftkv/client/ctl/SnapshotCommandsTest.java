@@ -54,6 +54,18 @@ class SnapshotCommandsTest {
     }
 
     @Test
+    void serversThatKnowNoNoncesAreComparedByTheirClusterIdAlone() throws IOException {
+        try (var one = FakeServer.that(Behaviour.ANSWERS);
+                var other = FakeServer.that(Behaviour.ANSWERS)) {
+            String both = "--endpoints=" + one.endpoint() + "," + other.endpoint();
+
+            assertThat(run(both, "snapshot", "save", directory.resolve("snapshot")))
+                    .as(err.toString(UTF_8))
+                    .isZero();
+        }
+    }
+
+    @Test
     void anIncompleteSnapshotReplacesNothing() throws IOException {
         var file = Files.writeString(directory.resolve("snapshot"), "former");
         try (var server = FakeServer.that(Behaviour.REFUSES)) {
