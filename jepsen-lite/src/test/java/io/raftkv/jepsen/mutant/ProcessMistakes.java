@@ -16,10 +16,7 @@ final class ProcessMistakes {
                     ofServer("mvcc.PageCounts", "synchronized void remember(", "void remember("),
                     ofServer("mvcc.PageCounts", "synchronized void rememberRest(", "void rememberRest("),
                     ofServer("mvcc.PageCounts", "synchronized @Nullable Known nearest(", "@Nullable Known nearest("),
-                    ofServer(
-                            "mvcc.PageCounts",
-                            "synchronized @Nullable Earlier earlier(",
-                            "@Nullable Earlier earlier(")),
+                    ofServer("mvcc.PageCounts", "synchronized @Nullable Known tail(", "@Nullable Known tail(")),
             // Leases that have ended still exist, and keys stay attached to their former leases.
             Mutant.of(
                     "a transaction of RocksDB that has read something deletes in the wrong column family",

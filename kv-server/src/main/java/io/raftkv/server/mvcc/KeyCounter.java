@@ -1,5 +1,6 @@
 package io.raftkv.server.mvcc;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.server.store.Cursor;
 import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
@@ -7,9 +8,10 @@ import io.raftkv.server.store.Space;
 import java.util.Arrays;
 
 /**
- * Counts the keys of intervals. It avoids reading all of them if it can derive the number from an earlier count. This
- * can be a count at the same revision that began shortly before, as for the previous page. Or it can be a count of the
- * same interval at an earlier revision, which is updated with the events since then.
+ * Counts the keys of intervals. It avoids reading all of them if it can derive the number from an earlier count with
+ * the same end. This can be a count at the same revision that began shortly before, as for the previous page. Or it can
+ * be a count of the interval or of a tail of it, which is updated with the events since then. So each count shortens
+ * the later ones, wherever they begin.
  *
  * @param view the state to read
  * @param keys a cursor of the view over {@link Space#KEYS}, which counting moves
@@ -20,12 +22,6 @@ public record KeyCounter(ReadView view, Cursor keys, long compactedRevision, Pag
 
     /** If clients use several members in turn, other pages lie between two that this member reads. */
     private static final int MAX_PAGES_BETWEEN = 10;
-
-    /**
-     * Processing an event costs about as much as reading a few keys. If there are more events than this fraction of the
-     * keys, a new count is not slower.
-     */
-    private static final int KEYS_PER_EVENT = 4;
 
     private static final long UNKNOWN = -1;
 
@@ -66,7 +62,14 @@ public record KeyCounter(ReadView view, Cursor keys, long compactedRevision, Pag
                 return nearest.count() - between;
             }
         }
-        return sinceEarlier(interval, revision);
+        var tail = counts.tail(interval, revision, compactedRevision);
+        long inTail = tail == null ? UNKNOWN : updated(tail, interval.rangeEnd(), revision);
+        if (tail == null || inTail == UNKNOWN) {
+            return UNKNOWN;
+        }
+        return tail.from().equals(interval.key())
+                ? inTail
+                : walk(new Interval(interval.key(), tail.from()), revision, Long.MAX_VALUE) + inTail;
     }
 
     /** Counts the keys of an interval, up to {@code most}. */
@@ -79,14 +82,11 @@ public record KeyCounter(ReadView view, Cursor keys, long compactedRevision, Pag
         return count;
     }
 
-    /** Updates the newest earlier count of this interval to a revision. */
-    private long sinceEarlier(Interval interval, long revision) {
-        var earlier = counts.earlier(interval, revision, compactedRevision);
-        if (earlier == null) {
-            return UNKNOWN;
-        }
+    /** Updates a count to a revision. Gives up if there are so many events that a new count is not slower. */
+    private long updated(PageCounts.Known earlier, ByteString rangeEnd, long revision) {
+        var interval = new Interval(earlier.from(), rangeEnd);
         long count = earlier.count();
-        long eventsLeft = count / KEYS_PER_EVENT;
+        long eventsLeft = count / PageCounts.KEYS_PER_EVENT;
         byte[] start = interval.start(revision);
         byte[] end = interval.end();
         try (var events = view.cursor(Space.REVISIONS)) {

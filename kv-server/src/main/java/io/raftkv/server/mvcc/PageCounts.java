@@ -2,6 +2,7 @@ package io.raftkv.server.mvcc;
 
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +14,21 @@ import org.jspecify.annotations.Nullable;
  * invalidated. Old counts are dropped to limit memory. Safe for use by any thread.
  */
 public final class PageCounts {
+    /** Processing an event costs about as much as reading this many keys. */
+    static final int KEYS_PER_EVENT = 4;
+
     private static final int MAX_PLACES = 256;
 
     /** Intervals with longer keys are not remembered, to save memory. */
     private static final int MAX_KEY_BYTES = 1 << 10;
 
-    private record Place(long revision, Interval interval) {}
+    private record Place(long revision, Interval interval) {
+
+        boolean isTailOf(Interval other) {
+            return interval.rangeEnd().equals(other.rangeEnd())
+                    && Interval.ORDER.compare(interval.key(), other.key()) >= 0;
+        }
+    }
 
     /** Counts ordered by last use, so that each of several listings keeps its latest count. */
     private static final class Counts extends LinkedHashMap<Place, Long> {
@@ -44,20 +54,19 @@ public final class PageCounts {
     private final Counts behindPages = new Counts();
 
     /**
-     * A count at the same revision.
+     * A remembered count.
      *
      * @param from the first counted key; the counted interval ends where the requested one does
+     * @param revision the revision at which it was counted
      * @param count the number of keys from there on
      */
-    record Known(ByteString from, long count) {}
+    record Known(ByteString from, long revision, long count) {
 
-    /**
-     * A count at an earlier revision.
-     *
-     * @param revision the earlier revision
-     * @param count the number of keys in the interval at that revision
-     */
-    record Earlier(long revision, long count) {}
+        /** How many keys need not be read at a later revision thanks to this count, if each revision has one event. */
+        private long saving(long later) {
+            return count - (later - revision) * KEYS_PER_EVENT;
+        }
+    }
 
     /** Stores the number of keys in an interval at a committed revision. */
     synchronized void remember(Interval interval, long revision, long count) {
@@ -78,7 +87,10 @@ public final class PageCounts {
         return interval.key().size() + interval.rangeEnd().size() <= MAX_KEY_BYTES;
     }
 
-    /** The count with the same end that begins closest to the interval's first key, at or before it; or null. */
+    /**
+     * The count at this revision with the same end that begins closest to the interval's first key, at or before it; or
+     * null.
+     */
     synchronized @Nullable Known nearest(Interval interval, long revision) {
         Known one = nearest(whole, interval, revision);
         Known other = nearest(behindPages, interval, revision);
@@ -105,24 +117,34 @@ public final class PageCounts {
         Long count = nearest == null ? null : counts.get(nearest); // get marks it as used
         return nearest == null || count == null
                 ? null
-                : new Known(nearest.interval().key(), count);
+                : new Known(nearest.interval().key(), revision, count);
     }
 
     /**
-     * The newest count of exactly this interval at a revision from {@code least}, inclusive, to {@code revision},
-     * exclusive; or null.
+     * The count of this interval or of a tail of it that saves the most work; or null if none saves any. The newest one
+     * of exactly this interval is preferred, because older ones promise too much after a delete of many keys.
+     *
+     * @param revision the highest revision of the count
+     * @param least its lowest revision
      */
-    synchronized @Nullable Earlier earlier(Interval interval, long revision, long least) {
-        Place newest = null;
-        for (Place place : whole.keySet()) {
-            if (place.revision() < revision
-                    && place.revision() >= least
-                    && (newest == null || place.revision() > newest.revision())
-                    && place.interval().equals(interval)) {
-                newest = place;
+    synchronized @Nullable Known tail(Interval interval, long revision, long least) {
+        Known exact = null;
+        Known best = null;
+        for (Counts counts : List.of(whole, behindPages)) {
+            for (var entry : counts.entrySet()) {
+                Place place = entry.getKey();
+                if (place.revision() > revision || place.revision() < least || !place.isTailOf(interval)) {
+                    continue;
+                }
+                var known = new Known(place.interval().key(), place.revision(), entry.getValue());
+                if (place.interval().equals(interval) && (exact == null || known.revision() > exact.revision())) {
+                    exact = known;
+                }
+                if (known.saving(revision) > (best == null ? 0 : best.saving(revision))) {
+                    best = known;
+                }
             }
         }
-        Long count = newest == null ? null : whole.get(newest);
-        return newest == null || count == null ? null : new Earlier(newest.revision(), count);
+        return exact != null && exact.saving(revision) > 0 ? exact : best;
     }
 }

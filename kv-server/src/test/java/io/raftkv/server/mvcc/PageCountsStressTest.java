@@ -24,7 +24,7 @@ class PageCountsStressTest {
                             return counts;
                         },
                         counts -> counts.remember(ALL, 3, 30),
-                        counts -> assertThat(counts.nearest(ALL, 1)).isEqualTo(new PageCounts.Known(ALL.key(), 10)))
-                .check(counts -> assertThat(counts.earlier(ALL, 4, 1)).isEqualTo(new PageCounts.Earlier(3, 30)));
+                        counts -> assertThat(counts.nearest(ALL, 1)).isEqualTo(new PageCounts.Known(ALL.key(), 1, 10)))
+                .check(counts -> assertThat(counts.tail(ALL, 4, 1)).isEqualTo(new PageCounts.Known(ALL.key(), 3, 30)));
     }
 }

@@ -12,7 +12,10 @@ import io.raftkv.server.state.ApplyBatch;
 import io.raftkv.server.state.MvccStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Paged listings at one revision, as Kubernetes requests them. */
 class PagingTest {
@@ -72,6 +75,77 @@ class PagingTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pagesThatBeginAnywhereDoNotEachCountAllTheRest(boolean writesGoOn) throws KvException {
+        writeAllKeys(VERSIONS);
+        counting.takeMoves();
+        store.range(everything().build());
+        long costOfOneRange = counting.takeMoves();
+
+        var random = new SplittableRandom(1);
+        long cost = 0;
+        for (int request = 0; request < 100; request++) {
+            if (writesGoOn) {
+                apply(batch ->
+                        batch.put(put(name(random.nextInt(KEYS)), "again").build()));
+            }
+            int first = random.nextInt(KEYS);
+            counting.takeMoves();
+            var page = store.range(from(name(first)).setLimit(1).build());
+            cost += counting.takeMoves();
+            assertThat(page.getCount()).isEqualTo(KEYS - first);
+        }
+        assertThat(cost).isLessThanOrEqualTo(10 * costOfOneRange);
+    }
+
+    @Test
+    void countAfterAMassDeleteReadsItsEventsOnlyOnce() throws KvException {
+        writeAllKeys(1);
+        list(store.state().revision(), 1);
+        apply(batch -> batch.deleteRange(Requests.delete(name(50), name(KEYS)).build()));
+        var count = everything().setCountOnly(true).build();
+        assertThat(store.range(count).getCount()).isEqualTo(50);
+
+        apply(batch -> batch.put(put("new", "").build()));
+        counting.takeMoves();
+        assertThat(store.range(count).getCount()).isEqualTo(51);
+        assertThat(counting.takeMoves()).isLessThan(10);
+    }
+
+    @Test
+    void derivedCountsEqualTheNumberOfKeysForAnyIntervalAndRevision() throws KvException {
+        writeAllKeys(1);
+        var random = new SplittableRandom(2);
+        for (int step = 0; step < 1_000; step++) {
+            // Few different keys, so that events often hit the very key at which a count begins.
+            int key = 50 * random.nextInt(KEYS / 50);
+            switch (random.nextInt(4)) {
+                case 0 -> apply(batch -> batch.put(put(name(key), "").build()));
+                case 1 ->
+                    apply(batch -> batch.deleteRange(
+                            Requests.delete(name(key), name(key + 2)).build()));
+                default -> {
+                    long oldest = Math.max(2, store.state().compactedRevision());
+                    long now = store.state().revision();
+                    var all = from(name(key)).setRevision(Math.max(oldest, now - random.nextInt(20)));
+                    if (random.nextBoolean()) {
+                        all.setRangeEnd(ByteString.copyFromUtf8(name(KEYS / 2)));
+                    }
+                    int expected = store.range(all.build()).getKvsCount();
+                    all.setCountOnly(random.nextBoolean()).setLimit(1 + random.nextInt(60));
+                    assertThat(store.range(all.build()).getCount())
+                            .as("step %d", step)
+                            .isEqualTo(expected);
+                }
+            }
+            if (step % 200 == 199) {
+                apply(batch -> batch.compact(Requests.compaction(store.state().revision() - 5)));
+                TestStore.finish(store.compaction());
+            }
+        }
+    }
+
     @Test
     void countsStayRightWhileKeysAreWrittenDeletedAndCompacted() throws KvException {
         writeAllKeys(2);
@@ -118,11 +192,19 @@ class PagingTest {
         return everything().setKey(from).setRevision(revision).setLimit(PAGE).build();
     }
 
+    private static RangeRequest.Builder from(String key) {
+        return everything().setKey(ByteString.copyFromUtf8(key));
+    }
+
+    private static String name(int key) {
+        return "key-%04d".formatted(key);
+    }
+
     private void writeAllKeys(int versions) throws KvException {
         for (int version = 0; version < versions; version++) {
             apply(batch -> {
                 for (int key = 0; key < KEYS; key++) {
-                    batch.put(put("key-%04d".formatted(key), "value").build());
+                    batch.put(put(name(key), "value").build());
                 }
             });
         }
