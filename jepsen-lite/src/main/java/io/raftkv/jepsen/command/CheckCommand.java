@@ -41,6 +41,8 @@ final class CheckCommand extends Subcommand {
     private static final List<String> OF_TRANSACTIONS = List.of("list-append", "rw-register");
 
     /** Operations whose answers show nothing of the store. With the model mvcc, even a put answers with a revision. */
+    private static final List<String> READS = List.of("read", "get", "range", "range-at", "Range");
+
     private static final List<String> BLIND_WRITES = List.of("write", "put", "append", "add", "remove", "enqueue");
 
     @Option(
@@ -219,18 +221,10 @@ final class CheckCommand extends Subcommand {
                 err().println(name + ": no operation in this history succeeded, so it proves nothing about the store");
                 return JepsenLite.UNKNOWN;
             }
-            if (verdict instanceof Linearizability.Linearizable
-                    && !"mvcc".equals(model)
-                    && hasLostAllReads(operations)) {
-                err().println(name + ": no read in this history succeeded, so it proves nothing about the store");
-                return JepsenLite.UNKNOWN;
-            }
-            if (verdict instanceof Linearizability.Linearizable
-                    && checker.model().isPartitionedByKey()
-                    && readsLackTheKey(operations)) {
-                err().println(
-                                name
-                                        + ": every write has a key, but some reads have none, so they prove nothing; give them their key");
+            String flaw =
+                    verdict instanceof Linearizability.Linearizable ? whyItProvesNothing(operations, checker) : null;
+            if (flaw != null) {
+                err().println(name + ": " + flaw);
                 return JepsenLite.UNKNOWN;
             }
             if (verdict instanceof Linearizability.NotLinearizable
@@ -245,6 +239,28 @@ final class CheckCommand extends Subcommand {
             err().println("jepsen-lite check: " + SavedRuns.reason(name, e));
             return JepsenLite.UNKNOWN;
         }
+    }
+
+    /** Why a linearizable history is no evidence for a correct store; null if it is. */
+    private @Nullable String whyItProvesNothing(List<Operation> operations, LinearizabilityChecker checker) {
+        if (!"mvcc".equals(model) && hasLostAllReads(operations)) {
+            return "no read in this history succeeded, so it proves nothing about the store";
+        }
+        if (hasLostAllWrites(operations)) {
+            return "every write in this history failed, so it proves nothing about the store";
+        }
+        if (checker.model().isPartitionedByKey() && readsLackTheKey(operations)) {
+            return "every write has a key, but some reads have none, so they prove nothing; give them their key";
+        }
+        return null;
+    }
+
+    /** Whether there are writes, and none can have taken effect. */
+    private static boolean hasLostAllWrites(List<Operation> operations) {
+        var writes = operations.stream()
+                .filter(operation -> !READS.contains(operation.invocation().function()))
+                .toList();
+        return !writes.isEmpty() && writes.stream().allMatch(write -> write.outcome() == EventType.FAIL);
     }
 
     /** Whether there are reads, and none has succeeded. */
@@ -263,8 +279,8 @@ final class CheckCommand extends Subcommand {
         var writes = blindWrites(operations);
         return keyless.stream().anyMatch(operation -> operation.outcome() == EventType.OK)
                 && keyless.stream()
-                        .allMatch(operation -> List.of("read", "get")
-                                .contains(operation.invocation().function()))
+                        .allMatch(operation ->
+                                READS.contains(operation.invocation().function()))
                 && !writes.isEmpty()
                 && writes.stream().allMatch(write -> write.key() != null);
     }

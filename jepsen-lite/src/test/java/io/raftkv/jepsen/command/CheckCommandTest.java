@@ -107,6 +107,21 @@ class CheckCommandTest extends CommandTest {
         assertThat(text(err)).contains("no read in this history succeeded");
     }
 
+    @ParameterizedTest
+    @CsvSource({"fail, null, 2", "fail, 1, 1", "info, 1, 0", "ok, 1, 0"})
+    void historyWhoseWritesAllFailedDoesNotPass(String outcome, String read, int exitCode) throws IOException {
+        Path file = file("writes.jsonl", """
+                {"process":0,"type":"invoke","f":"write","value":1}
+                {"process":0,"type":"%s","f":"write","value":1}
+                {"process":1,"type":"invoke","f":"read"}
+                {"process":1,"type":"ok","f":"read","value":%s}
+                """.formatted(outcome, read));
+
+        assertThat(run("check", "--format=jsonl", "--model=register", file.toString()))
+                .isEqualTo(exitCode);
+        assertThat(text(err).contains("every write in this history failed")).isEqualTo(exitCode == 2);
+    }
+
     @Test
     void readsWithoutTheKeyThatAllWritesHaveDoNotPass() throws IOException {
         Path file = file("keys.jsonl", """
