@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,52 @@ class MakeMirrorTest {
             var mirror = kvctl(place, "--prefix=from/", "--dest-prefix=to/", "--user=root:p", "--dest-user=root:p");
             try {
                 await().until(() -> contents(client, "to/").equals(List.of("1=one")));
+            } finally {
+                mirror.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
+    void eachUserNeedsOnlyThePrefixOfItsSideAndARefusalNamesTheSide() throws IOException, InterruptedException {
+        var place = TestServers.place("n1");
+        try (var servers = new TestServers(directory);
+                var anonymous = TestServers.client(List.of(place))) {
+            servers.form(List.of(place));
+            anonymous.put("from/1", "one");
+            for (String name : List.of("root", "from", "to")) {
+                anonymous.auth().addUser(new Credentials(name, "p"));
+                anonymous.auth().addRole(name);
+                anonymous.auth().grantRole(name, name);
+                var grant = List.of(
+                        "--endpoints=" + place.endpoint(),
+                        "role",
+                        "grant-permission",
+                        name,
+                        "readwrite",
+                        name + "/",
+                        "--prefix");
+                assertThat(KvctlRun.of(grant).code()).isZero();
+            }
+            anonymous.auth().enable();
+
+            for (var side : Map.of("to", "source", "from", "destination").entrySet()) {
+                String user = side.getKey() + ":p";
+                var refused =
+                        kvctl(place, "--prefix=from/", "--dest-prefix=to/", "--user=" + user, "--dest-user=" + user);
+                try {
+                    await().until(() -> !refused.isAlive());
+                } finally {
+                    refused.destroyForcibly().waitFor();
+                }
+                assertThat(refused.exitValue()).isEqualTo(1);
+                assertThat(output()).contains("the " + side.getValue() + " has refused", "permission denied");
+            }
+
+            var mirror = kvctl(place, "--prefix=from/", "--dest-prefix=to/", "--user=from:p", "--dest-user=to:p");
+            try {
+                await().until(() -> output().contains("copied 1 keys") || !mirror.isAlive());
+                assertThat(output()).contains("copied 1 keys");
             } finally {
                 mirror.destroyForcibly().waitFor();
             }

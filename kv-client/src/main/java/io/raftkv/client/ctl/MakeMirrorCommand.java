@@ -107,35 +107,40 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
                 var target = kvctl().connect(destination, destinationTls(), destinationUser(), destinationKeyspace)) {
             var mirror =
                     new Mirror(source, target, from, noNewPrefix ? ByteString.EMPTY : to, maxOperations, this::warn);
-            if (mirror.copiesItself()) {
-                throw badUsage("the destination is the same cluster, and each copy would be copied again; use another"
-                        + " --dest-prefix");
-            }
-            Thread.ofPlatform().daemon().name("report").start(() -> report(mirror));
             var atExit = new AtExit(() -> sayHowToResume(mirror));
             try {
                 copy(mirror);
-            } catch (RequestRefusedException refused) {
-                // A keyspace that is added again has other revisions, and none of the copies.
-                boolean isGone = refused instanceof HistoryReplacedException
-                        || refused instanceof HistoryCompactedException
-                        || refused.code().equals("NOT_FOUND");
-                if (!isGone) {
-                    sayHowToResume(mirror);
-                }
-                throw refused;
+                return 0;
+            } catch (HistoryReplacedException restored) {
+                throw new LostException(restored.getMessage()
+                        + ". The destination may have keys that the source has lost: delete the copies, then run"
+                        + " make-mirror again without --rev");
+            } catch (RequestRefusedException refusal) {
+                throw refusedBy("source", refusal, mirror);
+            } catch (Mirror.DestinationRefusedException ofDestination) {
+                throw refusedBy("destination", ofDestination.refusal, mirror);
             } finally {
                 atExit.cancel();
             }
-            return 0;
-        } catch (HistoryReplacedException restored) {
-            throw new LostException(restored.getMessage()
-                    + ". The destination may have keys that the source has lost: delete the copies, then run"
-                    + " make-mirror again without --rev");
         }
     }
 
+    private LostException refusedBy(String side, RequestRefusedException refusal, Mirror mirror) {
+        // A keyspace that is added again has other revisions, and none of the copies.
+        boolean isGone =
+                refusal instanceof HistoryCompactedException || refusal.code().equals("NOT_FOUND");
+        if (!isGone) {
+            sayHowToResume(mirror);
+        }
+        return new LostException("the " + side + " has refused a request: " + refusal.getMessage());
+    }
+
     private void copy(Mirror mirror) throws InterruptedException {
+        if (mirror.copiesItself()) {
+            throw badUsage("the destination is the same cluster, and each copy would be copied again; use another"
+                    + " --dest-prefix");
+        }
+        Thread.ofPlatform().daemon().name("report").start(() -> report(mirror));
         if (revision > 0) {
             mirror.followFrom(revision);
             return;
@@ -178,13 +183,19 @@ final class MakeMirrorCommand extends Subcommand implements Callable<Integer> {
 
     /** Prints the total regularly, as etcdctl does. It also stands still if the source is down, so that is reported. */
     private void report(Mirror mirror) {
+        boolean wasSilent = false;
         while (true) {
             LockSupport.parkNanos(REPORT_INTERVAL.toNanos());
             kvctl().out().println(mirror.total());
             kvctl().out().flush();
             try {
                 mirror.probeSource();
+                if (wasSilent) {
+                    warn("the source answers again");
+                }
+                wasSilent = false;
             } catch (KvException silent) {
+                wasSilent = true;
                 warn("cannot read from the source: " + silent.getMessage());
             }
         }

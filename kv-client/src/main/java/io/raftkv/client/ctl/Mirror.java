@@ -9,6 +9,7 @@ import io.raftkv.client.KeyValue;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.Op;
 import io.raftkv.client.Put;
+import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Watch;
 import io.raftkv.client.WatchEvent;
 import io.raftkv.client.Watcher;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Copies the keys with a prefix from one cluster to another. Each revision becomes one transaction, unless it is too
@@ -58,10 +60,34 @@ final class Mirror {
         this.source = source;
         this.target = target;
         this.destination = new MirrorDestination(
-                target::get, target::txn, KeyRange.prefix(newPrefix), () -> Thread.sleep(PAUSE), warnings);
+                get -> atDestination(() -> target.get(get)),
+                txn -> atDestination(() -> target.txn(txn)),
+                KeyRange.prefix(newPrefix),
+                () -> Thread.sleep(PAUSE),
+                warnings);
         this.prefix = prefix;
         this.newPrefix = newPrefix;
         this.maxOperations = maxOperations;
+    }
+
+    /** The destination has refused a request. The same refusal from the source is thrown as it is. */
+    static final class DestinationRefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final RequestRefusedException refusal;
+
+        DestinationRefusedException(RequestRefusedException refusal) {
+            super(refusal);
+            this.refusal = refusal;
+        }
+    }
+
+    private static <T> T atDestination(Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (RequestRefusedException refusal) {
+            throw new DestinationRefusedException(refusal);
+        }
     }
 
     /** The number of keys and changes copied so far. Any thread may call this. */
@@ -76,7 +102,7 @@ final class Mirror {
 
     /** The number of keys that the target has where the copies go. */
     long keysInTarget() {
-        return target.get(Get.of(KeyRange.prefix(newPrefix)).content(Get.Content.COUNT))
+        return atDestination(() -> target.get(Get.of(KeyRange.prefix(newPrefix)).content(Get.Content.COUNT)))
                 .count();
     }
 
@@ -89,10 +115,14 @@ final class Mirror {
 
     /** Whether the copies would be copied again, without end. Fails if one of the clusters does not answer. */
     boolean copiesItself() {
-        var nothing = Get.of(KeyRange.prefix(prefix)).limit(1);
-        boolean isSameCluster = source.get(nothing).header().clusterId()
-                == target.get(nothing).header().clusterId();
-        return isSameCluster && newPrefix.startsWith(prefix);
+        // Each side is asked only about its own keys, because its user may have no permission for others.
+        long ofSource =
+                source.get(Get.of(KeyRange.prefix(prefix)).limit(1)).header().clusterId();
+        long ofTarget = atDestination(
+                        () -> target.get(Get.of(KeyRange.prefix(newPrefix)).limit(1)))
+                .header()
+                .clusterId();
+        return ofSource == ofTarget && newPrefix.startsWith(prefix);
     }
 
     /** Copies all keys as they are at one revision, and returns the header with that revision. */
@@ -124,6 +154,7 @@ final class Mirror {
                     + " will not be copied;"
                     + " if it was replaced or restored, delete the copies and run make-mirror without --rev");
         }
+        warnings.accept("following changes from revision " + revision);
         nextRevision = revision;
         follow(source.watch(Watch.of(KeyRange.prefix(prefix)).from(revision)));
     }
