@@ -274,6 +274,9 @@ final class RunCommand extends Subcommand {
         if (within != null
                 || Stream.of("--nemesis", "--schedule", "--runs", "--time", "--time-limit")
                         .noneMatch(this::isGiven)) {
+            if (!isGiven("--nemesis")) {
+                systemWorld.requirePossibleFaults();
+            }
             long end = System.nanoTime() + (within == null ? SEARCH_OF_SYSTEM : within).toNanos();
             return search.search(
                     seed -> flags.changed(systemWorld.draw(seed)),

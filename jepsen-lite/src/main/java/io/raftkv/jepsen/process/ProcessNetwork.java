@@ -48,6 +48,11 @@ interface ProcessNetwork extends AutoCloseable {
     /** Whether cuts have stopped any traffic since the last call. Must be asked before they are healed. */
     boolean hasBlocked();
 
+    /** Whether links with bad conditions have had a connection since the last call. Must be asked before conditions change. */
+    default boolean hasDegraded() {
+        return false;
+    }
+
     /** Gives each link between servers its conditions. */
     void setConditions(Function<Link, LinkConditions> conditions);
 

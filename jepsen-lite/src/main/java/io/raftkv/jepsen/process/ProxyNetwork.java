@@ -202,6 +202,15 @@ final class ProxyNetwork implements ProcessNetwork {
     }
 
     @Override
+    public boolean hasDegraded() {
+        boolean hasDegraded = false;
+        for (Wire wire : wires.values()) { // asks all, so that none reports an earlier connection next time
+            hasDegraded |= wire.wasUsed() && !wire.conditions().equals(LinkConditions.GOOD);
+        }
+        return hasDegraded;
+    }
+
+    @Override
     public void setConditions(Function<Link, LinkConditions> conditions) {
         wires.forEach((link, wire) -> {
             if (link.from() > 0 && link.to() > 0) {

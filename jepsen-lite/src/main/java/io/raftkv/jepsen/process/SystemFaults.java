@@ -25,6 +25,9 @@ final class SystemFaults implements OwnFaults {
     /** The nemeses whose partitions are in force. */
     private final Set<String> cutting = new HashSet<>();
 
+    /** The nemeses whose slow or lossy links are in force. */
+    private final Set<String> degrading = new HashSet<>();
+
     SystemFaults(SystemDescription system, ProcessNetwork network) {
         this.system = system;
         this.network = network;
@@ -56,7 +59,7 @@ final class SystemFaults implements OwnFaults {
             default ->
                 isOfClocks(fault)
                         ? ""
-                        : "a described system gets only partitions, kills, pauses, restarts and faults of clocks";
+                        : "a described system gets only partitions, slow or lossy links, kills, pauses, restarts and faults of clocks";
         };
     }
 
@@ -72,10 +75,12 @@ final class SystemFaults implements OwnFaults {
 
     /** Carries out a step with {@code injection}, which reports the nemeses that hit something. */
     void count(Step step, Consumer<Consumer<String>> injection) {
-        countBlocked();
+        countTraffic();
         boolean isCut = step.fault() instanceof Fault.Partition || step.fault() instanceof Fault.Flapping;
+        boolean isOfLinks = step.fault() instanceof Fault.Links || step.fault() instanceof Fault.OneLink;
         if (step.phase() == Step.Phase.END) {
             cutting.remove(step.nemesis());
+            degrading.remove(step.nemesis());
         } else if (!(step.fault() instanceof Fault.Restart)) {
             effects.computeIfAbsent(step.nemesis(), name -> new CopyOnWriteArrayList<>())
                     .add(false);
@@ -83,16 +88,21 @@ final class SystemFaults implements OwnFaults {
         injection.accept(nemesis -> {
             if (isCut) {
                 cutting.add(nemesis);
+            } else if (isOfLinks) {
+                degrading.add(nemesis);
             } else if (nemesis.equals(step.nemesis()) && !(step.fault() instanceof Fault.Restart)) {
                 hit(nemesis);
             }
         });
     }
 
-    /** A partition counts only if it stops traffic. Must be called before the last one is healed. */
-    void countBlocked() {
+    /** A fault of the network counts only if it meets traffic. Must be called before the last one is healed. */
+    void countTraffic() {
         if (!cutting.isEmpty() && network.hasBlocked()) {
             cutting.forEach(this::hit);
+        }
+        if (network.hasDegraded()) {
+            degrading.forEach(this::hit);
         }
     }
 

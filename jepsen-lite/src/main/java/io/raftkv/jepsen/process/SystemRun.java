@@ -283,7 +283,7 @@ final class SystemRun implements World, Retelling {
     @Override
     public void heal() {
         timer.await(() -> {
-            faults.countBlocked();
+            faults.countTraffic();
             nemesis.healAll();
             recorder.healed();
         });

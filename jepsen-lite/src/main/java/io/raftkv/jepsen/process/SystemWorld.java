@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,10 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     private static final List<List<String>> OPENING =
             List.of(List.of("primaries"), List.of(Nemeses.PAUSE_PRIMARIES), List.of("kill", Nemeses.PAUSE_PRIMARIES));
 
+    /** A placeholder that leads to a server. The group is the server's name if the placeholder has one. */
+    private static final Pattern OF_A_SERVER =
+            Pattern.compile("\\$\\{\\s*(?:(n\\d+)\\.|name|number|address|port|peers|others|dir|data)");
+
     private static final int SEEDS_PER_OPENING = 8;
     private static final int MOST_FAULTS = 2;
 
@@ -53,6 +59,12 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
         if (connector == null && system.client().isEmpty()) {
             throw new HarnessException(system.file() + " needs client: the command that starts one");
         }
+        String only = connector == null ? onlyServerNamedIn(system.client()) : null;
+        if (only != null && system.servers() > 1) {
+            notes.accept(
+                    "warning: client names only " + only + ", so what the other servers would answer is not tested;"
+                            + " to give each its own clients, write ${address} and ${port}");
+        }
         String objection = wanted == NetworkKind.PROXY ? "--network proxy was given" : Namespaces.objection();
         if (objection.isEmpty()) {
             return new SystemWorld(system, NetworkKind.NAMESPACES, connector);
@@ -60,13 +72,42 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
             throw new HarnessException(objection);
         } else if (!system.allowsProxies()) {
             throw new HarnessException(objection
-                    + ". If the servers take all their ports and each other's addresses from placeholders, add 'proxies: true' to "
+                    + ". If the servers take all their ports and each other's addresses from placeholders, and neither compare them nor pass them on as etcd does, add 'proxies: true' to "
                     + system.file());
         }
         if (wanted == null) {
             notes.accept("note: the servers run on loopback with proxies between them, because " + objection);
         }
         return new SystemWorld(system, NetworkKind.PROXY, connector);
+    }
+
+    /** The server that a command names as in <code>${n1.port}</code>; null if it names none, others too, or its own. */
+    private static @Nullable String onlyServerNamedIn(List<String> command) {
+        var named = OF_A_SERVER
+                .matcher(String.join(" ", command))
+                .results()
+                .map(found -> Objects.requireNonNullElse(found.group(1), ""))
+                .distinct()
+                .toList();
+        return named.size() == 1 && !named.getFirst().isEmpty() ? named.getFirst() : null;
+    }
+
+    /**
+     * Checks the file's faults before a search, which would otherwise break off at the first seed that draws an impossible one.
+     *
+     * @throws HarnessException if one of them is impossible here
+     */
+    public void requirePossibleFaults() {
+        for (String fault : system.faults()) {
+            String objection = SystemFile.CLOCK_FAULTS.contains(fault) ? new FaketimeClocks().objection() : "";
+            if (SystemFile.LINK_FAULTS.contains(fault) && network != NetworkKind.PROXY) {
+                objection = "it needs --network proxy";
+            }
+            if (!objection.isEmpty()) {
+                throw new HarnessException(
+                        system.file() + ": faults has " + fault + ", which cannot be done here: " + objection);
+            }
+        }
     }
 
     /** The test of a seed in a search. The first three of each eight seeds have the faults that most often show something. */

@@ -52,17 +52,16 @@ public final class SystemFile {
             "rolling-restart",
             "kill-all");
 
-    private static final List<String> OTHER_FAULTS = List.of(
-            "clock-jump",
-            "clock-drift",
-            "clock-freeze",
-            "clock-strobe",
-            "slow-link",
-            "lossy-link",
-            "throttle",
-            "late-messages",
-            "backlog",
-            "none");
+    /** The faults that need libfaketime. */
+    public static final List<String> CLOCK_FAULTS =
+            List.of("clock-jump", "clock-drift", "clock-freeze", "clock-strobe");
+
+    /** The faults that need proxies between the servers. */
+    public static final List<String> LINK_FAULTS = List.of("slow-link", "lossy-link", "throttle");
+
+    private static final List<String> ALL_FAULTS = Stream.of(USUAL_FAULTS, CLOCK_FAULTS, LINK_FAULTS, List.of("none"))
+            .flatMap(List::stream)
+            .toList();
 
     private static final int MAX_PORTS = 16;
     private static final Pattern NAME = Pattern.compile("[\\w][\\w.-]*");
@@ -240,9 +239,8 @@ public final class SystemFile {
         var names = new ArrayList<String>();
         for (YamlValue item : all.isList() ? all.list() : List.of(all)) {
             for (String name : item.word().strip().split("[\\s,+]+", -1)) {
-                if (!USUAL_FAULTS.contains(name) && !OTHER_FAULTS.contains(name)) {
-                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", USUAL_FAULTS)
-                            + ", " + String.join(", ", OTHER_FAULTS));
+                if (!ALL_FAULTS.contains(name)) {
+                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", ALL_FAULTS));
                 } else if (name.equals("primaries") && !fields.all().containsKey("leader")) {
                     throw item.wrong("has primaries, for which the tester must know who leads: add leader");
                 }

@@ -128,6 +128,48 @@ class SystemIT {
         assertThat(printed.text()).contains("not linearizable", "--network proxy");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 0 of 1, 2", "12, 1 of 1, 0"}) // a single client asks only n1, which needs no other server
+    void aSlowLinkCountsOnlyIfItCarriesTraffic(String clients, String effect, int status) throws IOException {
+        String slow = "0ms slow-link start links delay 5ms 10ms loss 0 duplicates 0 bytes/s any\n";
+
+        Printed printed = run(system(CLIENT, "proxies: true"), slow, "--network", "proxy", "--clients", clients);
+
+        assertThat(printed.text()).contains("slow-link " + effect);
+        assertThat(printed.status()).as(printed.text()).isEqualTo(status);
+    }
+
+    @Test
+    void aSearchRefusesAnImpossibleFaultBeforeItsFirstRun() throws IOException {
+        Path file = system(CLIENT, "faults: [primaries, throttle]"); // the first seed has primaries
+        var bytes = new ByteArrayOutputStream();
+        var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+
+        int status = JepsenLite.run(new String[] {"run", "--system", file.toString(), "--within", "1s"}, out, out);
+
+        assertThat(status).isEqualTo(2);
+        assertThat(bytes.toString(StandardCharsets.UTF_8))
+                .contains("throttle", "--network proxy")
+                .doesNotContain("starting");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ${n2.address} ${n2.port} | true
+            ${address} ${port}       | false
+            ${n1.port} ${n2.port}    | false
+            ${n1.port} ${peers}      | false
+            """)
+    void clientsThatCanAskOnlyOneServerGetAWarning(String arguments, boolean isWarned) throws IOException {
+        var description = SystemFile.read(system("python3 client.py " + arguments, "proxies: true"));
+        var notes = new ArrayList<String>();
+
+        SystemWorld.of(description, null, null, notes::add);
+
+        assertThat(notes.stream().anyMatch(note -> note.contains("names only n2")))
+                .isEqualTo(isWarned);
+    }
+
     @Test
     void aPartitionThatStopsNoTrafficIsNotGood() throws IOException {
         Printed printed = run(system(CLIENT, ""), SPLIT, "--clients", "1"); // only n1 is asked

@@ -3,6 +3,7 @@ package io.raftkv.server.faults;
 import io.raftkv.raft.sim.LinkConditions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One direction of a link through the {@link Proxy}, on which data can be held or delayed and connections can be
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Wire {
 
     private final Set<Pipe> pipes = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean hasNewConnection = new AtomicBoolean();
     private volatile boolean isCut;
     private volatile LinkConditions conditions = LinkConditions.GOOD;
 
@@ -21,6 +23,11 @@ public final class Wire {
     /** Whether a connection uses this wire now. */
     public boolean isUsed() {
         return !pipes.isEmpty();
+    }
+
+    /** Whether a connection uses this wire now, or one was opened since the last call. */
+    public boolean wasUsed() {
+        return hasNewConnection.getAndSet(false) || isUsed();
     }
 
     public LinkConditions conditions() {
@@ -50,6 +57,7 @@ public final class Wire {
 
     void add(Pipe pipe) {
         pipes.add(pipe);
+        hasNewConnection.set(true);
     }
 
     void remove(Pipe pipe) {
