@@ -394,6 +394,28 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftKvNoBackup"}', value: 1 }
 
+  - name: backups of default go on, while those of another keyspace fail and stay away
+    interval: 1m
+    input_series:
+      - { series: 'up{job="raft-kv", instance="a"}', values: 1x1650 }
+      - { series: 'raft_has_leader{job="raft-kv", instance="a"}', values: 1x1650 }
+      - { series: 'raftkv_backups_sent_total{job="raft-kv", instance="a"}', values: 0x10 1x1440 2x200 }
+      - { series: 'raftkv_keyspace_backups_sent_total{job="raft-kv", instance="a", keyspace="jobs"}', values: 0x10 1x1440 2x200 }
+      - { series: 'raftkv_keyspace_backups_sent_total{job="raft-kv", instance="a", keyspace="events"}', values: 0x10 1x1640 }
+      - { series: 'raftkv_keyspace_backups_failed_total{job="raft-kv", instance="a", keyspace="events"}', values: 0x1450 1x200 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 23h
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25h
+        exp_samples:
+          - { labels: '{alertname="RaftKvBackupFailed"}', value: 1 }
+      - expr: *firing
+        eval_time: 1650m
+        exp_samples:
+          - { labels: '{alertname="RaftKvKeyspaceNoBackup"}', value: 1 }
+
   - name: the audit log loses lines
     interval: 1m
     input_series:

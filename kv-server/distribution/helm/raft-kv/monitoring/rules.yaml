@@ -84,7 +84,10 @@ groups:
         expr: max by (namespace, job) (raft_has_leader{job=~".*raft-kv.*"} or 0 * up{job=~".*raft-kv.*"}) == 0
         for: 30s
         labels: { severity: critical }
-        annotations: { summary: "The cluster has no leader and accepts no writes. Start the members that are down." }
+        annotations:
+          summary: >-
+            No member reports a leader, so the cluster probably accepts no writes. Start the members that are down. If kvctl
+            diagnose finds nothing, Prometheus reaches none of them: check its certificate.
       - alert: RaftKvNoMetrics
         expr: absent(up{job=~".*raft-kv.*"})
         for: 5m
@@ -224,7 +227,9 @@ groups:
         labels: { severity: warning }
         annotations: { summary: "The {{ $labels.port }} TLS files of {{ $labels.instance }} would fail at a restart. Its log says why." }
       - alert: RaftKvBackupFailed
-        expr: increase(raftkv_backups_failed_total{job=~".*raft-kv.*"}[1h]) > 0
+        expr: >
+          increase(raftkv_backups_failed_total{job=~".*raft-kv.*"}[1h]) > 0
+          or increase(raftkv_keyspace_backups_failed_total{job=~".*raft-kv.*"}[1h]) > 0
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} could not send a backup: see its log." }
       - alert: RaftKvNoBackup
@@ -232,6 +237,12 @@ groups:
         for: 26h
         labels: { severity: warning }
         annotations: { summary: "No member has sent a backup for more than a day." }
+      - alert: RaftKvKeyspaceNoBackup
+        expr: sum by (namespace, job, keyspace) (increase(raftkv_keyspace_backups_sent_total{job=~".*raft-kv.*"}[1h])) == 0
+        for: 26h
+        labels: { severity: warning }
+        annotations:
+          summary: "The keyspace {{ $labels.keyspace }} has had no backup for more than a day: use snapshot save --all-keyspaces."
       - alert: RaftKvAuditLinesLost
         expr: increase(raftkv_audit_lost_total{job=~".*raft-kv.*"}[15m]) > 0
         labels: { severity: warning }

@@ -29,9 +29,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves and restores any keyspace of a raft-kv cluster. The client must use the first keyspace, and needs the role {@code root}
- * there; the users of the other keyspaces do not matter. Safe for use by many threads. The methods block, and throw the same
- * exceptions as those of {@link KvClient}.
+ * Saves and restores any keyspace of a raft-kv cluster. The client must name no keyspace, not even the first one, and needs the
+ * role {@code root} of the first; the users of the other keyspaces do not matter. Safe for use by many threads. The methods block,
+ * and throw the same exceptions as those of {@link KvClient}.
  */
 public final class Backups {
     private static final int PART_BYTES = 64 << 10;
@@ -123,6 +123,10 @@ public final class Backups {
                     .withDeadlineAfter(client.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
                     .log(LogRequest.newBuilder().setIndex(index).build());
         } catch (StatusRuntimeException failure) {
+            if (failure.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+                throw new RequestRefusedException(
+                        FailureText.ofRefusal(endpoint, failure.getStatus()), "PERMISSION_DENIED", failure);
+            }
             throw new UnavailableException(
                     "no answer from " + endpoint + ": " + FailureText.of(failure.getStatus()),
                     failure.getStatus().getCode().name(),

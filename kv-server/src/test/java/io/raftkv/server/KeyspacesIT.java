@@ -21,6 +21,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
+import io.raftkv.client.Backups;
 import io.raftkv.client.Credentials;
 import io.raftkv.client.Endpoint;
 import io.raftkv.client.KeyspaceList;
@@ -43,6 +44,7 @@ import io.raftkv.server.TestServers.Place;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.process.FreePorts;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.net.Socket;
@@ -211,6 +213,25 @@ class KeyspacesIT {
         small.alarmDisarm();
 
         assertThat(small.put("large", "x".repeat(200_000)).header().revision()).isEqualTo(3);
+    }
+
+    @Test
+    @Order(2)
+    void backupOfAKeyspaceCountsForThatKeyspace() throws IOException {
+        client("", places)
+                .backups()
+                .snapshot(
+                        withoutEvents().endpoint(), "events", Backups.Source.CURRENT, OutputStream.nullOutputStream());
+
+        await().until(() -> backupsSent("events") == 1);
+        assertThat(backupsSent("small")).isZero();
+    }
+
+    private double backupsSent(String keyspace) {
+        return places.stream()
+                .mapToDouble(place ->
+                        Scrape.of(place).sum("raftkv_keyspace_backups_sent_total", "keyspace=\"" + keyspace + "\""))
+                .sum();
     }
 
     @Test

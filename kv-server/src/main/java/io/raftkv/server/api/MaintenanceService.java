@@ -41,6 +41,7 @@ import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.upkeep.Alarms;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,16 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         this.replicated = replicated;
         this.alarms = alarms;
         this.snapshots = new SnapshotSender(store, this::database, Version.API, SnapshotSender.MAX_PAUSE, registry);
+    }
+
+    /** Counts the snapshots that a majority has confirmed, and that a client has received completely. */
+    public LongAdder backupsSent() {
+        return snapshots.sent();
+    }
+
+    /** Counts the snapshots that could not be made, were abandoned, or were made without a majority. */
+    public LongAdder backupsFailed() {
+        return snapshots.failed();
     }
 
     private EtcdDatabase database(FrozenStore frozen) {

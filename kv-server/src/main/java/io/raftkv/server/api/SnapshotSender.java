@@ -2,7 +2,7 @@ package io.raftkv.server.api;
 
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.client.proto.etcdserverpb.SnapshotResponse;
 import io.raftkv.raft.node.RaftNode;
@@ -17,6 +17,7 @@ import io.raftkv.server.state.MvccStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,8 +60,8 @@ final class SnapshotSender {
     private final Function<FrozenStore, EtcdDatabase> format;
     private final String version;
     private final Duration maxPause;
-    private final Counter sent;
-    private final Counter failed;
+    private final LongAdder sent = new LongAdder();
+    private final LongAdder failed = new LongAdder();
 
     /**
      * Sends backups of this store.
@@ -79,12 +80,21 @@ final class SnapshotSender {
         this.format = format;
         this.version = version;
         this.maxPause = maxPause;
-        this.sent = Counter.builder("raftkv.backups.sent")
+        FunctionCounter.builder("raftkv.backups.sent", sent, LongAdder::sum)
                 .description("Snapshots for backups that clients have received completely")
                 .register(registry);
-        this.failed = Counter.builder("raftkv.backups.failed")
-                .description("Snapshots for backups that were refused, abandoned, or made without a majority")
+        FunctionCounter.builder("raftkv.backups.failed", failed, LongAdder::sum)
+                .description(
+                        "Snapshots for backups that could not be made, were abandoned, or were made without a majority")
                 .register(registry);
+    }
+
+    LongAdder sent() {
+        return sent;
+    }
+
+    LongAdder failed() {
+        return failed;
     }
 
     /**

@@ -152,7 +152,8 @@ public final class ReplicaServices {
                             replica.node(),
                             replica.store(),
                             replica.quota(),
-                            served.requests()));
+                            new KeyspaceMeters.Counts(
+                                    served.requests(), maintenance.backupsSent(), maintenance.backupsFailed())));
         }
         return served;
     }

@@ -23,21 +23,24 @@ public final class KeyspaceMeters implements AutoCloseable {
 
     private static final String LABEL = "keyspace";
 
+    /**
+     * What the replica's services count.
+     *
+     * @param calls those that the replica has received
+     */
+    public record Counts(LongAdder calls, LongAdder backupsSent, LongAdder backupsFailed) {}
+
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();
 
-    /**
-     * Registers the meters.
-     *
-     * @param calls counts the calls that the replica has received
-     */
+    /** Registers the meters. */
     public KeyspaceMeters(
             MeterRegistry registry,
             String keyspace,
             RaftNode<?> node,
             MvccStore store,
             SpaceQuota quota,
-            LongAdder calls) {
+            Counts counts) {
         this.registry = registry;
         var gauges = new ArrayList<>(List.of(
                 gauge(
@@ -60,8 +63,26 @@ public final class KeyspaceMeters implements AutoCloseable {
                     .tag("alarm", kind.name()));
         }
         gauges.forEach(gauge -> meters.add(gauge.tag(LABEL, keyspace).register(registry)));
-        meters.add(FunctionCounter.builder("raftkv.keyspace.requests", calls, LongAdder::sum)
-                .description("Calls that the replica has received, directly or through other machines")
+        count(
+                keyspace,
+                "requests",
+                "Calls that the replica has received, directly or through other machines",
+                counts.calls());
+        count(
+                keyspace,
+                "backups.sent",
+                "Snapshots for backups that clients have received completely",
+                counts.backupsSent());
+        count(
+                keyspace,
+                "backups.failed",
+                "Snapshots for backups that failed, or were made without a majority",
+                counts.backupsFailed());
+    }
+
+    private void count(String keyspace, String name, String description, LongAdder count) {
+        meters.add(FunctionCounter.builder("raftkv.keyspace." + name, count, LongAdder::sum)
+                .description(description)
                 .tag(LABEL, keyspace)
                 .register(registry));
     }

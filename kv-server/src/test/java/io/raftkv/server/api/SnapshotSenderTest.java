@@ -47,6 +47,9 @@ class SnapshotSenderTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final TestCall<SnapshotResponse> call = new TestCall<>();
 
+    /** Kept, because the registry holds its counts only weakly. */
+    private SnapshotSender sender;
+
     private void write(int keys) throws KvException {
         try (var batch = store.newBatch()) {
             for (int i = 0; i < keys; i++) {
@@ -60,12 +63,10 @@ class SnapshotSenderTest {
     }
 
     private void send(Duration maxPause) {
-        new SnapshotSender(store, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "3.7.0", maxPause, registry)
-                .send(
-                        call,
-                        memory(),
-                        CompletableFuture.completedFuture(SnapshotSender.Currency.CONFIRMED),
-                        currency -> null);
+        sender = new SnapshotSender(
+                store, frozen -> new EtcdDatabase(frozen, 1, List.of(1L)), "3.7.0", maxPause, registry);
+        sender.send(
+                call, memory(), CompletableFuture.completedFuture(SnapshotSender.Currency.CONFIRMED), currency -> null);
     }
 
     private ResponseMemory memory() {
@@ -112,8 +113,8 @@ class SnapshotSenderTest {
 
     private void assertBackups(int sent, int failed) {
         await().untilAsserted(() -> assertThat(List.of(
-                        registry.get("raftkv.backups.sent").counter().count(),
-                        registry.get("raftkv.backups.failed").counter().count()))
+                        registry.get("raftkv.backups.sent").functionCounter().count(),
+                        registry.get("raftkv.backups.failed").functionCounter().count()))
                 .containsExactly((double) sent, (double) failed));
     }
 
