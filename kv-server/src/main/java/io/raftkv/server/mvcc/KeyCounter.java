@@ -6,12 +6,13 @@ import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.ReadView;
 import io.raftkv.server.store.Space;
 import java.util.Arrays;
+import java.util.HashMap;
 
 /**
  * Counts the keys of intervals. It avoids reading all of them if it can derive the number from an earlier count with
  * the same end. This can be a count at the same revision that began shortly before, as for the previous page. Or it can
- * be a count of the interval or of a tail of it, which is updated with the events since then. So each count shortens
- * the later ones, wherever they begin.
+ * be a count of the interval or of a tail of it, which is updated with the events since then. A count that has to read all
+ * keys also leaves the counts of some tails, for requests that begin in between.
  *
  * @param view the state to read
  * @param keys a cursor of the view over {@link Space#KEYS}, which counting moves
@@ -23,13 +24,18 @@ public record KeyCounter(ReadView view, Cursor keys, long compactedRevision, Pag
     /** If clients use several members in turn, other pages lie between two that this member reads. */
     private static final int MAX_PAGES_BETWEEN = 10;
 
+    /** A walk leaves at most so many counts of tails, which begin at least so many keys apart. */
+    private static final int MAX_TAILS = 16;
+
+    private static final int MIN_KEYS_BETWEEN_TAILS = 64;
+
     private static final long UNKNOWN = -1;
 
     /** The number of keys in an interval at a revision. */
     long count(Interval interval, long revision) {
         long count = known(interval, revision, 0);
         if (count == UNKNOWN) {
-            count = walk(interval, revision, Long.MAX_VALUE);
+            count = walkToEnd(interval, revision);
         }
         counts.remember(interval, revision, count);
         return count;
@@ -44,7 +50,7 @@ public record KeyCounter(ReadView view, Cursor keys, long compactedRevision, Pag
     long count(Interval interval, long revision, long inPage, Interval rest) {
         long count = known(interval, revision, inPage * MAX_PAGES_BETWEEN);
         if (count == UNKNOWN) {
-            count = inPage + walk(rest, revision, Long.MAX_VALUE);
+            count = inPage + walkToEnd(rest, revision);
         }
         counts.remember(interval, revision, count);
         counts.rememberRest(rest, revision, count - inPage);
@@ -63,13 +69,37 @@ public record KeyCounter(ReadView view, Cursor keys, long compactedRevision, Pag
             }
         }
         var tail = counts.tail(interval, revision, compactedRevision);
-        long inTail = tail == null ? UNKNOWN : updated(tail, interval.rangeEnd(), revision);
-        if (tail == null || inTail == UNKNOWN) {
+        if (tail == null) {
             return UNKNOWN;
         }
-        return tail.from().equals(interval.key())
-                ? inTail
-                : walk(new Interval(interval.key(), tail.from()), revision, Long.MAX_VALUE) + inTail;
+        long inTail = updated(tail, interval.rangeEnd(), revision);
+        if (inTail == UNKNOWN || tail.from().equals(interval.key())) {
+            return inTail;
+        }
+        // Keys are never empty, so the later one is not the single zero byte that means "no end".
+        return walk(new Interval(interval.key(), tail.from()), revision, Long.MAX_VALUE) + inTail;
+    }
+
+    /** Counts all keys of an interval, and remembers the counts of evenly spaced tails. */
+    private long walkToEnd(Interval interval, long revision) {
+        var scan = new KeyScan(keys, interval, revision);
+        var keyAt = new HashMap<Long, ByteString>();
+        long spacing = MIN_KEYS_BETWEEN_TAILS;
+        long count = 0;
+        for (; scan.next(); count++) {
+            if (count > 0 && count % spacing == 0) {
+                keyAt.put(count, scan.userKey());
+            }
+            if (keyAt.size() > MAX_TAILS) {
+                long wider = 2 * spacing;
+                keyAt.keySet().removeIf(position -> position % wider != 0);
+                spacing = wider;
+            }
+        }
+        for (var tail : keyAt.entrySet()) {
+            counts.rememberTail(new Interval(tail.getValue(), interval.rangeEnd()), revision, count - tail.getKey());
+        }
+        return count;
     }
 
     /** Counts the keys of an interval, up to {@code most}. */

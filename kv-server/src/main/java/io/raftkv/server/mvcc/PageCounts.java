@@ -30,7 +30,7 @@ public final class PageCounts {
         }
     }
 
-    /** Counts ordered by last use, so that each of several listings keeps its latest count. */
+    /** Counts ordered by their last use at their own revision, so that each of several listings keeps its latest count. */
     private static final class Counts extends LinkedHashMap<Place, Long> {
         private static final long serialVersionUID = 1;
 
@@ -52,6 +52,9 @@ public final class PageCounts {
 
     /** Counts of the keys after a page. */
     private final Counts behindPages = new Counts();
+
+    /** Counts that long walks have left on their way. Kept separately, so that they do not displace those of listings. */
+    private final Counts tails = new Counts();
 
     /**
      * A remembered count.
@@ -80,6 +83,13 @@ public final class PageCounts {
     synchronized void rememberRest(Interval rest, long revision, long count) {
         if (isShort(rest)) {
             behindPages.put(new Place(revision, rest), count);
+        }
+    }
+
+    /** Stores the number of keys in a tail of an interval that was counted. */
+    synchronized void rememberTail(Interval tail, long revision, long count) {
+        if (isShort(tail)) {
+            tails.put(new Place(revision, tail), count);
         }
     }
 
@@ -130,7 +140,7 @@ public final class PageCounts {
     synchronized @Nullable Known tail(Interval interval, long revision, long least) {
         Known exact = null;
         Known best = null;
-        for (Counts counts : List.of(whole, behindPages)) {
+        for (Counts counts : List.of(whole, behindPages, tails)) {
             for (var entry : counts.entrySet()) {
                 Place place = entry.getKey();
                 if (place.revision() > revision || place.revision() < least || !place.isTailOf(interval)) {

@@ -100,6 +100,20 @@ class PagingTest {
     }
 
     @Test
+    void countsThatBeginEverLaterDoNotEachWalkToTheEnd() throws KvException {
+        writeAllKeys(VERSIONS);
+        counting.takeMoves();
+        store.range(everything().build());
+        long costOfOneRange = counting.takeMoves();
+
+        for (int first = 0; first < KEYS; first += 20) {
+            assertThat(store.range(from(name(first)).setCountOnly(true).build()).getCount())
+                    .isEqualTo(KEYS - first);
+        }
+        assertThat(counting.takeMoves()).isLessThanOrEqualTo(10 * costOfOneRange);
+    }
+
+    @Test
     void countAfterAMassDeleteReadsItsEventsOnlyOnce() throws KvException {
         writeAllKeys(1);
         list(store.state().revision(), 1);
