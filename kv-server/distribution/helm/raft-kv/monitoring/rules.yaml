@@ -231,7 +231,8 @@ groups:
           increase(raftkv_backups_failed_total{job=~".*raft-kv.*"}[1h]) > 0
           or increase(raftkv_keyspace_backups_failed_total{job=~".*raft-kv.*"}[1h]) > 0
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} could not send a backup: see its log." }
+        annotations:
+          summary: '{{ $labels.instance }} could not send a backup of {{ or $labels.keyspace "default" }}: see its log.'
       - alert: RaftKvNoBackup
         expr: sum by (namespace, job) (increase(raftkv_backups_sent_total{job=~".*raft-kv.*"}[1h])) == 0
         for: 26h

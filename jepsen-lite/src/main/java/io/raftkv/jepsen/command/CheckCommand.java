@@ -41,9 +41,10 @@ final class CheckCommand extends Subcommand {
     private static final List<String> OF_TRANSACTIONS = List.of("list-append", "rw-register");
 
     /** Operations whose answers show nothing of the store. With the model mvcc, even a put answers with a revision. */
-    private static final List<String> READS = List.of("read", "get", "range", "range-at", "Range");
-
     private static final List<String> BLIND_WRITES = List.of("write", "put", "append", "add", "remove", "enqueue");
+
+    /** Operations without which a store stays empty. */
+    private static final List<String> STORING = List.of("write", "put", "append", "add", "enqueue", "cas");
 
     @Option(
             names = "--format",
@@ -243,10 +244,11 @@ final class CheckCommand extends Subcommand {
 
     /** Why a linearizable history is no evidence for a correct store; null if it is. */
     private @Nullable String whyItProvesNothing(List<Operation> operations, LinearizabilityChecker checker) {
-        if (!"mvcc".equals(model) && hasLostAllReads(operations)) {
+        boolean hasTransactions = "mvcc".equals(model); // their names do not tell whether they read or write
+        if (!hasTransactions && hasLostAllReads(operations)) {
             return "no read in this history succeeded, so it proves nothing about the store";
         }
-        if (hasLostAllWrites(operations)) {
+        if (!hasTransactions && hasLostAllWrites(operations)) {
             return "every write in this history failed, so it proves nothing about the store";
         }
         if (checker.model().isPartitionedByKey() && readsLackTheKey(operations)) {
@@ -258,7 +260,7 @@ final class CheckCommand extends Subcommand {
     /** Whether there are writes, and none can have taken effect. */
     private static boolean hasLostAllWrites(List<Operation> operations) {
         var writes = operations.stream()
-                .filter(operation -> !READS.contains(operation.invocation().function()))
+                .filter(operation -> STORING.contains(operation.invocation().function()))
                 .toList();
         return !writes.isEmpty() && writes.stream().allMatch(write -> write.outcome() == EventType.FAIL);
     }
@@ -279,8 +281,8 @@ final class CheckCommand extends Subcommand {
         var writes = blindWrites(operations);
         return keyless.stream().anyMatch(operation -> operation.outcome() == EventType.OK)
                 && keyless.stream()
-                        .allMatch(operation ->
-                                READS.contains(operation.invocation().function()))
+                        .allMatch(operation -> List.of("read", "get")
+                                .contains(operation.invocation().function()))
                 && !writes.isEmpty()
                 && writes.stream().allMatch(write -> write.key() != null);
     }

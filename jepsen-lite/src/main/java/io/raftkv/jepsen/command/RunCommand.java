@@ -284,6 +284,9 @@ final class RunCommand extends Subcommand {
                     () -> System.nanoTime() - end < 0,
                     skipsShrinking ? null : TO_SHRINK);
         }
+        if (runs > 1 && !isGiven("--nemesis") && flags.schedule() == null) {
+            systemWorld.requirePossibleFaults();
+        }
         return search.runEach(LongStream.range(0, runs)
                 .mapToObj(run -> flags.changed(systemWorld.draw(flags.seed() + run)))
                 .map(test -> Plan.of(test, flags.scheduleOf(test)))

@@ -205,7 +205,7 @@ final class ProxyNetwork implements ProcessNetwork {
     public boolean hasDegraded() {
         boolean hasDegraded = false;
         for (Wire wire : wires.values()) { // asks all, so that none reports an earlier connection next time
-            hasDegraded |= wire.wasUsed() && !wire.conditions().equals(LinkConditions.GOOD);
+            hasDegraded |= wire.pollUse() && !wire.conditions().equals(LinkConditions.GOOD);
         }
         return hasDegraded;
     }

@@ -40,7 +40,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
 
     /** A placeholder that leads to a server. The group is the server's name if the placeholder has one. */
     private static final Pattern OF_A_SERVER =
-            Pattern.compile("\\$\\{\\s*(?:(n\\d+)\\.|name|number|address|port|peers|others|dir|data)");
+            Pattern.compile("(?<!\\$)\\$\\{\\s*(?:(n\\d+)\\.|name|number|address|port|peers|others)");
 
     private static final int SEEDS_PER_OPENING = 8;
     private static final int MOST_FAULTS = 2;
@@ -93,7 +93,7 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
     }
 
     /**
-     * Checks the file's faults before a search, which would otherwise break off at the first seed that draws an impossible one.
+     * Checks the file's faults before several runs, which would otherwise break off at the first seed that draws an impossible one.
      *
      * @throws HarnessException if one of them is impossible here
      */

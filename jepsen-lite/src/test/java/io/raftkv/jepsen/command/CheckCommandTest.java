@@ -123,6 +123,20 @@ class CheckCommandTest extends CommandTest {
     }
 
     @Test
+    void queueThatNeverAcceptedAnElementDoesNotPass() throws IOException {
+        Path file = file("queue.jsonl", """
+                {"process":0,"type":"invoke","f":"enqueue","value":1}
+                {"process":0,"type":"fail","f":"enqueue","value":1}
+                {"process":1,"type":"invoke","f":"dequeue"}
+                {"process":1,"type":"ok","f":"dequeue","value":null}
+                """);
+
+        assertThat(run("check", "--format=jsonl", "--model=queue", file.toString()))
+                .isEqualTo(2);
+        assertThat(text(err)).contains("every write in this history failed");
+    }
+
+    @Test
     void readsWithoutTheKeyThatAllWritesHaveDoNotPass() throws IOException {
         Path file = file("keys.jsonl", """
                 {"process":0,"type":"invoke","f":"write","key":"a","value":1}

@@ -130,7 +130,7 @@ class SystemIT {
 
     @ParameterizedTest
     @CsvSource({"1, 0 of 1, 2", "12, 1 of 1, 0"}) // a single client asks only n1, which needs no other server
-    void aSlowLinkCountsOnlyIfItCarriesTraffic(String clients, String effect, int status) throws IOException {
+    void aSlowLinkCountsOnlyIfItHasAConnection(String clients, String effect, int status) throws IOException {
         String slow = "0ms slow-link start links delay 5ms 10ms loss 0 duplicates 0 bytes/s any\n";
 
         Printed printed = run(system(CLIENT, "proxies: true"), slow, "--network", "proxy", "--clients", clients);
@@ -156,6 +156,7 @@ class SystemIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ${n2.address} ${n2.port} | true
+            ${n2.port} ${dir}/log    | true
             ${address} ${port}       | false
             ${n1.port} ${n2.port}    | false
             ${n1.port} ${peers}      | false

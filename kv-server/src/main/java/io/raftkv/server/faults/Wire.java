@@ -26,7 +26,7 @@ public final class Wire {
     }
 
     /** Whether a connection uses this wire now, or one was opened since the last call. */
-    public boolean wasUsed() {
+    public boolean pollUse() {
         return hasNewConnection.getAndSet(false) || isUsed();
     }
 
