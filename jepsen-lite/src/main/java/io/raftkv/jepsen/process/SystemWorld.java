@@ -102,6 +102,8 @@ public record SystemWorld(SystemDescription system, NetworkKind network, SystemC
             String objection = SystemFile.CLOCK_FAULTS.contains(fault) ? new FaketimeClocks().objection() : "";
             if (SystemFile.LINK_FAULTS.contains(fault) && network != NetworkKind.PROXY) {
                 objection = "it needs --network proxy";
+            } else if (SystemFile.IMPOSSIBLE_FAULTS.contains(fault)) {
+                objection = "no described system can get it, so remove it";
             }
             if (!objection.isEmpty()) {
                 throw new HarnessException(

@@ -59,7 +59,11 @@ public final class SystemFile {
     /** The faults that need proxies between the servers. */
     public static final List<String> LINK_FAULTS = List.of("slow-link", "lossy-link", "throttle");
 
-    private static final List<String> ALL_FAULTS = Stream.of(USUAL_FAULTS, CLOCK_FAULTS, LINK_FAULTS, List.of("none"))
+    /** Faults that no described system can get. A file that lists them stays usable for runs that choose their own faults. */
+    public static final List<String> IMPOSSIBLE_FAULTS = List.of("late-messages", "backlog");
+
+    private static final List<String> POSSIBLE_FAULTS = Stream.of(
+                    USUAL_FAULTS, CLOCK_FAULTS, LINK_FAULTS, List.of("none"))
             .flatMap(List::stream)
             .toList();
 
@@ -239,8 +243,8 @@ public final class SystemFile {
         var names = new ArrayList<String>();
         for (YamlValue item : all.isList() ? all.list() : List.of(all)) {
             for (String name : item.word().strip().split("[\\s,+]+", -1)) {
-                if (!ALL_FAULTS.contains(name)) {
-                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", ALL_FAULTS));
+                if (!POSSIBLE_FAULTS.contains(name) && !IMPOSSIBLE_FAULTS.contains(name)) {
+                    throw item.wrong("has the unknown fault '" + name + "': use " + String.join(", ", POSSIBLE_FAULTS));
                 } else if (name.equals("primaries") && !fields.all().containsKey("leader")) {
                     throw item.wrong("has primaries, for which the tester must know who leads: add leader");
                 }

@@ -139,17 +139,22 @@ class SystemIT {
         assertThat(printed.status()).as(printed.text()).isEqualTo(status);
     }
 
-    @Test
-    void aSearchRefusesAnImpossibleFaultBeforeItsFirstRun() throws IOException {
-        Path file = system(CLIENT, "faults: [primaries, throttle]"); // the first seed has primaries
+    @ParameterizedTest
+    @CsvSource({
+        "throttle, --within=1s, --network proxy",
+        "throttle, --runs=2, --network proxy",
+        "backlog, --within=1s, remove it"
+    })
+    void severalRunsRefuseAnImpossibleFaultBeforeTheFirst(String fault, String flag, String advice) throws IOException {
+        Path file = system(CLIENT, "faults: [primaries, " + fault + "]"); // the first seed has primaries
         var bytes = new ByteArrayOutputStream();
         var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
 
-        int status = JepsenLite.run(new String[] {"run", "--system", file.toString(), "--within", "1s"}, out, out);
+        int status = JepsenLite.run(new String[] {"run", "--system", file.toString(), flag}, out, out);
 
         assertThat(status).isEqualTo(2);
         assertThat(bytes.toString(StandardCharsets.UTF_8))
-                .contains("throttle", "--network proxy")
+                .contains("faults has " + fault, advice)
                 .doesNotContain("starting");
     }
 
