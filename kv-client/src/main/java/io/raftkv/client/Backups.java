@@ -118,19 +118,22 @@ public final class Backups {
     }
 
     private LogResponse askForLog(Endpoint endpoint, String keyspace, long index) {
+        var departure = new Departure();
         try {
-            return BackupGrpc.newBlockingStub(channel(endpoint, keyspace))
-                    .withDeadlineAfter(client.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
-                    .log(LogRequest.newBuilder().setIndex(index).build());
+            return ClientCalls.blockingUnaryCall(
+                    channel(endpoint, keyspace),
+                    BackupGrpc.getLogMethod(),
+                    CallOptions.DEFAULT
+                            .withStreamTracerFactory(departure)
+                            .withDeadlineAfter(client.requestTimeout().toNanos(), TimeUnit.NANOSECONDS),
+                    LogRequest.newBuilder().setIndex(index).build());
         } catch (StatusRuntimeException failure) {
-            if (failure.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
-                throw new RequestRefusedException(
-                        FailureText.ofRefusal(endpoint, failure.getStatus()), "PERMISSION_DENIED", failure);
-            }
-            throw new UnavailableException(
-                    "no answer from " + endpoint + ": " + FailureText.of(failure.getStatus()),
-                    failure.getStatus().getCode().name(),
-                    failure);
+            Status status = failure.getStatus();
+            String code = status.getCode().name();
+            throw Verdict.of(status, departure) == Verdict.REFUSED
+                    ? new RequestRefusedException(FailureText.ofRefusal(endpoint, status), code, failure)
+                    : new UnavailableException(
+                            "no answer from " + endpoint + ": " + FailureText.of(status), code, failure);
         }
     }
 

@@ -49,6 +49,11 @@ class ClusterBackupIT {
             }
 
             cluster.kvctl(1, "snapshot save --all-keyspaces " + backup).failed();
+            cluster.kvctl(1, AS_ROOT + "user add guest:p").ok();
+            assertThat(cluster.kvctl(1, "--user=guest:p snapshot save --all-keyspaces " + backup)
+                            .failed())
+                    .contains("permission denied")
+                    .doesNotContain("no answer");
             cluster.kvctl(1, AS_ROOT + "snapshot save --all-keyspaces " + backup)
                     .ok();
             cluster.kvctl(2, AS_ROOT + "snapshot save --all-keyspaces " + backup)
