@@ -224,7 +224,8 @@ class KeyspacesIT {
                         withoutEvents().endpoint(), "events", Backups.Source.CURRENT, OutputStream.nullOutputStream());
 
         await().until(() -> backupsSent("events") == 1);
-        assertThat(backupsSent("small")).isZero();
+        assertThat(Scrape.of(places.getFirst()).values("raftkv_keyspace_backups_sent_total", "keyspace=\"small\""))
+                .containsExactly(0.0);
     }
 
     private double backupsSent(String keyspace) {
