@@ -154,9 +154,12 @@ class LostMajorityIT {
         copySurvivor(cluster.data(1));
         DirectoryTree.delete(cluster.data(1).resolve("store")); // as if it had never been flushed
         cluster.startWith(1, "--election-timeout=500");
-        Path file = directory.resolve("last.db");
+        Path file = Files.writeString(directory.resolve("last.db"), "an earlier backup");
 
-        assertThat(cluster.kvctl(1, "snapshot save " + file).ok()).contains("WARNING: the snapshot may be stale");
+        assertThat(cluster.kvctl(1, "snapshot save " + file).ok())
+                .contains("WARNING: the snapshot may be stale", "last.db.before-stale-1");
+        assertThat(cluster.kvctl(1, "snapshot save " + file).ok()).doesNotContain("before-stale");
+        assertThat(directory.resolve("last.db.before-stale-1")).hasContent("an earlier backup");
         assertThat(kvutl("snapshot status " + file + " -w json").ok()).contains("\"totalKey\":" + WRITES);
         await().until(() ->
                 cluster.kvctl(1, "--command-timeout=1s keyspace list").text().contains("This is the local state"));

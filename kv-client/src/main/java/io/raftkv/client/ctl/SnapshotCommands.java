@@ -44,7 +44,11 @@ final class SnapshotCommands extends Subcommand {
                             + " etcd's format, and etcd's tools accept it, too.")
     @SuppressWarnings("try") // the lock is only held
     int save(
-            @Parameters(paramLabel = "FILE", description = "The file to write. An existing one is replaced.") Path file,
+            @Parameters(
+                            paramLabel = "FILE",
+                            description =
+                                    "The file to write. An existing one is replaced, or renamed if the new snapshot may be stale.")
+                    Path file,
             @Option(
                             names = "--all-keyspaces",
                             description =
@@ -88,8 +92,12 @@ final class SnapshotCommands extends Subcommand {
         var endpoint = current.or(() -> answering.stream().map(Answer::endpoint).findFirst())
                 .orElse(client.endpoints().getLast());
         var part = file.resolveSibling(file.getFileName() + ".part");
+        String kept = "";
         try {
             var saved = write(part, output -> client.snapshot(endpoint, output));
+            if (current.isEmpty() && Files.isRegularFile(file) && Files.mismatch(file, part) >= 0) {
+                kept = ". The earlier snapshot, which may have more, is kept as " + moveAside(file);
+            }
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             kvctl().out().println("Snapshot saved at " + file);
             if (!saved.version().isEmpty()) {
@@ -100,9 +108,19 @@ final class SnapshotCommands extends Subcommand {
         }
         if (current.isEmpty()) {
             err().println("WARNING: the snapshot may be stale: no leader has confirmed that " + endpoint
-                    + " has all acknowledged writes; see kvctl diagnose");
+                    + " has all acknowledged writes; see kvctl diagnose" + kept);
         }
         warnOfOtherKeyspaces(endpoint);
+    }
+
+    /** Gives a file the first free name NAME.before-stale-N, and returns that. */
+    private static Path moveAside(Path file) throws IOException {
+        for (int number = 1; ; number++) {
+            Path aside = file.resolveSibling(file.getFileName() + ".before-stale-" + number);
+            if (!Files.exists(aside)) {
+                return Files.move(file, aside);
+            }
+        }
     }
 
     private boolean isCurrent(Endpoint endpoint) {
