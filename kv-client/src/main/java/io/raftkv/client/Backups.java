@@ -29,8 +29,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves and restores any keyspace of a raft-kv cluster. The client must name no keyspace, not even the first one, and needs the
- * role {@code root} of the first; the users of the other keyspaces do not matter. Safe for use by many threads. The methods block,
+ * Saves and restores any keyspace of a raft-kv cluster. The client must be one of the keyspace {@code default}, and needs its
+ * role {@code root}; the users of the other keyspaces do not matter. Safe for use by many threads. The methods block,
  * and throw the same exceptions as those of {@link KvClient}.
  */
 public final class Backups {

@@ -13,6 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.client.proto.raftkv.BackupGrpc;
 import io.raftkv.client.proto.raftkv.KeyspacesGrpc;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceRequest;
 import io.raftkv.client.proto.raftkv.WhichKeyspaceResponse;
@@ -47,6 +48,10 @@ final class KeyspaceCheck implements ClientInterceptor {
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel channel) {
+        // These calls name the keyspace to save. A server without keyspaces does not have them.
+        if (name.equals(FIRST) && BackupGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+            return channel.newCall(method, options);
+        }
         return new SimpleForwardingClientCall<>(
                 channel.newCall(method, options.withCallCredentials(new Gate(channel)))) {
             @Override

@@ -69,6 +69,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three servers in this JVM with the keyspaces {@code events}, which one of them must forward, and {@code small}. The
@@ -215,15 +217,18 @@ class KeyspacesIT {
         assertThat(small.put("large", "x".repeat(200_000)).header().revision()).isEqualTo(3);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"", "default"})
     @Order(2)
-    void backupOfAKeyspaceCountsForThatKeyspace() throws IOException {
-        client("", places)
+    void backupOfAKeyspaceCountsForThatKeyspace(String keyspaceOfClient) throws IOException {
+        double before = backupsSent("events");
+
+        client(keyspaceOfClient, places)
                 .backups()
                 .snapshot(
                         withoutEvents().endpoint(), "events", Backups.Source.CURRENT, OutputStream.nullOutputStream());
 
-        await().until(() -> backupsSent("events") == 1);
+        await().until(() -> backupsSent("events") == before + 1);
         assertThat(Scrape.of(places.getFirst()).values("raftkv_keyspace_backups_sent_total", "keyspace=\"small\""))
                 .containsExactly(0.0);
     }
