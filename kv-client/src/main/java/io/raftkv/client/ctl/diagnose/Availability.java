@@ -17,6 +17,12 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
     private static final String READ_LOG =
             "on its machine, 'journalctl -u raft-kv | kvctl diagnose --log=-' shows why it does not run";
 
+    /** A part of the error of a member that has a leader, but lacks its entries. */
+    private static final String LAGS = "waiting for the applied index took too long";
+
+    private static final String LET_CATCH_UP =
+            "it lacks entries of the leader, so look for a full or slow disk, or a slow network";
+
     private static final String REFUSED_STREAMS = "raft_transport_refused_streams_total";
 
     /** Why a member refuses another server, by the label of the metric. */
@@ -125,8 +131,10 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.NO_LEADER,
                     facts.name(server) + " runs, but cannot serve clients: "
                             + (server.status().leader() == 0 ? "it has no leader" : server.readFailure()),
-                    "check that it and the other members can reach each other's peer URLs; its log names those that it"
-                            + " cannot reach"));
+                    server.readFailure().contains(LAGS)
+                            ? LET_CATCH_UP
+                            : "check that it and the other members can reach each other's peer URLs; its log names those that it"
+                                    + " cannot reach"));
         } else if (!lost.isEmpty() && 2L * lost.size() >= voters) {
             noMajority(lost, voters);
         } else if (!stuck.isEmpty()) {
@@ -180,6 +188,11 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                     name + " runs without its data, and is " + reason,
                     "if its volume is only missing, mount it and restart the server. "
                             + rebuild(id, "If it does not rebuild itself"));
+        } else if (reason.contains(LAGS)) {
+            report(
+                    Problem.MEMBER_BEHIND,
+                    name + " runs, but is too far behind to check a login: " + reason,
+                    LET_CATCH_UP);
         } else if (isHeard) {
             report(
                     Problem.MEMBER_DOWN,

@@ -31,6 +31,7 @@ public final class Diagnosis {
         new Certificates(facts, findings::add).check();
         new Resources(facts, findings::add).check();
         new ClientLoad(facts, maxClientRate, findings::add).check();
+        new SentBackups(facts, findings::add).check();
         facts.notChecked().forEach(what -> findings.add(new Finding(Problem.NOT_CHECKED, "not checked: " + what, "")));
         return findings.stream().distinct().toList();
     }

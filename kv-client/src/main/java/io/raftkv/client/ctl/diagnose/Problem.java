@@ -65,6 +65,8 @@ public enum Problem {
     RECOVERY(Severity.NOTE),
     /** The state of a data directory. */
     DIRECTORY(Severity.NOTE),
+    /** A backup has failed, or none has been sent. */
+    BACKUP(Severity.NOTE),
     /** Who uses the cluster, and how much. */
     LOAD(Severity.NOTE),
     /** A check was not possible. */

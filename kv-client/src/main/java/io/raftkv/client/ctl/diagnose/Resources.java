@@ -16,6 +16,14 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
     private static final String SHRINK =
             "delete what you do not need, then run 'kvctl compaction REVISION' and 'kvctl" + " defrag --cluster'";
 
+    private static final String ENLARGE = "enlarge the disk or delete other files";
+    private static final String WHEN_BEHIND =
+            ". A member that is full and behind may never receive a deletion or a compaction; see"
+                    + " 'A full disk' in kv-server/docs/space.md";
+
+    /** A server refuses puts with less: its reserve, and the room for one more write. */
+    private static final double FULL_DISK_BYTES = 65 << 20;
+
     private static final double LITTLE_DISK_BYTES = 1e9;
     private static final double LITTLE_DISK_SHARE = 0.1;
     private static final double HIGH_QUOTA_SHARE = 0.8;
@@ -28,6 +36,17 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
             checkSpace(server);
             checkSpeed(server);
         }
+        // A full member that is behind cannot check a login, so only its metrics are known.
+        for (var silence : facts.silent()) {
+            double free = silence.metrics().value("raftkv_disk_free_bytes");
+            if (free < FULL_DISK_BYTES) {
+                report(
+                        Problem.DISK_FULL,
+                        "the disk of " + facts.name(silence.endpoint()) + " is full: it has only "
+                                + Math.round(free / 1e6) + " MB free",
+                        ENLARGE + WHEN_BEHIND);
+            }
+        }
     }
 
     private void explain(ServerFacts server, String error) {
@@ -39,10 +58,14 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
                     Problem.DISK_FULL,
                     "the disk of " + facts.name(server) + " is full, so it refuses puts: "
                             + error.substring(FULL_DISK.length()).replaceFirst("\\. Free some space.*", ""),
-                    "enlarge the disk or delete other files; or " + shrinkLargestKeyspace(server));
+                    ENLARGE + (isBehind(server) ? WHEN_BEHIND : "; or " + shrinkLargestKeyspace(server)));
         } else if (!error.equals("etcdserver: no leader") && !error.endsWith(BEHIND)) {
             report(Problem.SERVER_ERROR, facts.name(server) + " reports: " + error, "read its log");
         }
+    }
+
+    private static boolean isBehind(ServerFacts server) {
+        return server.status().errors().stream().anyMatch(error -> error.endsWith(BEHIND));
     }
 
     /** Each keyspace counts its own revisions, so a command for the wrong one would discard the wrong history. */

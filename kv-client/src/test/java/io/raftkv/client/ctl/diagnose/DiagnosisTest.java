@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Each test changes the facts about a healthy cluster of three members, whose leader is the first. */
 class DiagnosisTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
-    private static final String STARTED_AN_HOUR_AGO = "process_start_time_seconds " + (NOW.getEpochSecond() - 3600);
     private static final String FORCES = "etcd_disk_wal_fsync_duration_seconds_bucket";
 
     private final Draft a = new Draft(0xa, "a");
@@ -161,6 +160,24 @@ class DiagnosisTest {
         b.errors = List.of("ALARM NOSPACE: the disk has 3 MiB left. Free some space");
         b.metrics = "raftkv_disk_free_bytes 3e6\ngrpc_server_handled_total{grpc_code=\"ResourceExhausted\"} 7";
         assertOnly(Problem.DISK_FULL, "the disk of b (b) is full");
+    }
+
+    @Test
+    void aFullMemberThatIsBehindIsNotHelpedByDeletions() {
+        b.errors = List.of("ALARM NOSPACE: the disk has 3 MiB left. Free some space", "107 entries behind the leader");
+
+        assertThat(findings().getFirst().remedy()).contains("enlarge the disk").doesNotContain("'kvctl compaction");
+    }
+
+    @Test
+    void aFullMemberThatCannotCheckALoginIsNotAProblemOfTheNetwork() {
+        a.metrics = "raft_peer_silence_seconds{peer=\"c\"} 0.05";
+        c.isDown = true;
+        c.failure = "etcdserver: request timed out, waiting for the applied index took too long";
+        c.metrics = "raftkv_disk_free_bytes 4.6e7";
+
+        assertThat(problems()).containsExactly(Problem.DISK_FULL, Problem.MEMBER_BEHIND);
+        assertThat(findings().getFirst().cause()).startsWith("the disk of c (c) is full");
     }
 
     @ParameterizedTest
@@ -399,6 +416,34 @@ class DiagnosisTest {
         assertOnly(Problem.NEAR_LIMIT, "25000 watches");
     }
 
+    @Test
+    void aFailedBackupIsNotedWithItsMemberAndKeyspace() {
+        b.metrics = "raftkv_backups_failed_total 0\nraftkv_keyspace_backups_failed_total{keyspace=\"events\"} 2";
+
+        assertOnly(
+                Problem.BACKUP, "b (b) has, since it started, failed to send a current backup of the keyspace events");
+    }
+
+    @Test
+    void aMissingBackupIsNotedOnlyIfNoMemberCanHaveSentItInTheLastDay() {
+        for (var each : all) {
+            each.metrics = "raftkv_backups_sent_total " + (each.equals(b) ? 1 : 0)
+                    + "\nraftkv_keyspace_backups_sent_total{keyspace=\"events\"} 0";
+            each.hoursUp = 27;
+        }
+        assertOnly(Problem.BACKUP, "sent a backup of the keyspace events");
+
+        c.hoursUp = 25;
+        assertThat(findings()).isEmpty();
+
+        c.hoursUp = 27;
+        c.metrics = "";
+        assertThat(findings()).isEmpty();
+
+        c.isDown = true;
+        assertThat(problems()).doesNotContain(Problem.BACKUP);
+    }
+
     private static String forces(int fast, int total) {
         return FORCES + "{le=\"0.128\"} " + fast + "\n" + FORCES + "{le=\"+Inf\"} " + total;
     }
@@ -438,6 +483,7 @@ class DiagnosisTest {
         private long cluster = 1;
         private long leader = 0xa;
         private long applied = 100;
+        private int hoursUp = 1;
         private List<String> errors = List.of();
         private String earlierMetrics = "";
         private String metrics = "";
@@ -464,12 +510,13 @@ class DiagnosisTest {
         ServerFacts server() {
             var status =
                     new MemberStatus(header(), "3.7.0", 1, 1, leader, 2, applied, applied, Member.Role.VOTER, errors);
+            String start = "process_start_time_seconds " + (NOW.getEpochSecond() - 3600L * hoursUp) + "\n";
             return new ServerFacts(
                     endpoint(),
                     status,
                     status,
-                    Metrics.parse(STARTED_AN_HOUR_AGO + "\n" + earlierMetrics),
-                    Metrics.parse(STARTED_AN_HOUR_AGO + "\n" + metrics),
+                    Metrics.parse(start + earlierMetrics),
+                    Metrics.parse(start + metrics),
                     "");
         }
     }
