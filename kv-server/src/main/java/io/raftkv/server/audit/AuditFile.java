@@ -2,7 +2,9 @@ package io.raftkv.server.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.raft.storage.FileTrouble;
+import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.raft.transport.LogLimiter;
 import io.raftkv.server.config.AuditSettings;
 import io.raftkv.server.config.StartRefusedException;
@@ -23,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,21 +44,36 @@ final class AuditFile implements AutoCloseable {
 
     private static final Duration CLOSING_TIME = Duration.ofSeconds(2);
 
+    /**
+     * How much of the disk's reserve the lines of changes may take. The deletions that free a full disk are worth recording, but
+     * refused puts, which clients repeat without end, must leave room for them.
+     */
+    private static final long USABLE_RESERVE_BYTES = 4 << 20;
+
+    /** The room, which is negative within the reserve, at which only a quarter of that is free. Nothing is written below it. */
+    private static final long LEAST_ROOM_BYTES = -StorageOptions.DEFAULTS.reserveBytes() / 4 * 3;
+
+    /** @param mayUseReserve whether its call may have changed something */
+    private record Line(ByteString bytes, boolean mayUseReserve) {}
+
     private final AuditSettings settings;
     private final Path path;
     private final LongFunction<String> gap;
-    private final Queue<byte[]> waiting = new ConcurrentLinkedQueue<>();
+    private final LongSupplier room;
+    private final Queue<Line> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
     private final LogLimiter limiter = new LogLimiter(System::nanoTime);
     private final Thread writer = Thread.ofPlatform().name("audit-log").daemon().unstarted(this::writeUntilClosed);
     private volatile boolean isClosed;
 
-    // Only the writer uses these.
-    private long reportedLost;
+    // Only the writer changes these.
+    private volatile long reportedLost;
     private boolean mayEndWithinALine;
+    private long usedReserveBytes;
 
-    private AuditFile(AuditSettings settings, LongFunction<String> gap) {
+    private AuditFile(AuditSettings settings, LongSupplier room, LongFunction<String> gap) {
+        this.room = room;
         this.settings = settings;
         this.path = settings.path();
         this.gap = gap;
@@ -64,13 +82,15 @@ final class AuditFile implements AutoCloseable {
     /**
      * Starts the thread.
      *
+     * @param room see {@link AuditSpace#beside}
      * @param gap the line that stands for a number of lost ones
      * @throws StartRefusedException if the file cannot be written
      */
-    static AuditFile open(AuditSettings settings, LongFunction<String> gap) {
-        var file = new AuditFile(settings, gap);
+    static AuditFile open(AuditSettings settings, LongSupplier room, LongFunction<String> gap) {
+        var file = new AuditFile(settings, room, gap);
         try {
             file.append(new byte[0]);
+            file.mayEndWithinALine = file.endsWithinALine();
         } catch (IOException e) {
             throw new StartRefusedException(
                     "--audit-log-path " + settings.path() + ": cannot write it: " + FileTrouble.reason(e), e);
@@ -79,15 +99,26 @@ final class AuditFile implements AutoCloseable {
         return file;
     }
 
+    /** A crash can leave a part of a line, to which the next one must not be joined. */
+    private boolean endsWithinALine() throws IOException {
+        if (settings.isStandardOutput() || !Files.isRegularFile(path) || !Files.isReadable(path)) {
+            return false;
+        }
+        try (var file = FileChannel.open(path)) {
+            var last = ByteBuffer.allocate(1);
+            return file.read(last, Math.max(0, file.size() - 1)) == 1 && last.get(0) != '\n';
+        }
+    }
+
     /** Queues a line, which has no line feed. A line of any length is accepted while there is room at all. */
-    void add(String line) {
+    void add(String line, boolean mayUseReserve) {
         if (waitingBytes.get() > MAX_WAITING_BYTES) {
             lose(1, "the disk is too slow");
             return;
         }
-        var bytes = (line + "\n").getBytes(UTF_8);
-        waitingBytes.addAndGet(bytes.length);
-        waiting.add(bytes);
+        var bytes = ByteString.copyFromUtf8(line + "\n");
+        waitingBytes.addAndGet(bytes.size());
+        waiting.add(new Line(bytes, mayUseReserve));
     }
 
     long lostLines() {
@@ -110,10 +141,50 @@ final class AuditFile implements AutoCloseable {
                 writeSome();
             }
         }
+        if (lost.get() > reportedLost && room.getAsLong() >= LEAST_ROOM_BYTES) {
+            write(new byte[0], 0);
+        }
     }
 
     /** Writes a small part of a file's size at a time, so that a file is rotated close to its limit. */
     private void writeSome() {
+        var batch = new ByteArrayOutputStream();
+        long roomBytes = room.getAsLong();
+        int lines = 0;
+        long takenBytes = 0;
+        do {
+            var line = waiting.remove();
+            int length = line.bytes().size();
+            waitingBytes.addAndGet(-length);
+            takenBytes += length;
+            if (!claim(line, roomBytes - batch.size())) {
+                lose(1, "the disk of the data directory is full, and the rest is kept for deletions");
+            } else {
+                batch.writeBytes(line.bytes().toByteArray());
+                lines++;
+            }
+        } while (!waiting.isEmpty() && takenBytes < Math.min(settings.maxBytes() / 16, 1 << 20));
+        if (lines > 0) {
+            write(batch.toByteArray(), lines);
+        }
+    }
+
+    /** Returns whether there is room for a line, and counts what it takes of the reserve. */
+    private boolean claim(Line line, long roomBytes) {
+        int length = line.bytes().size();
+        if (length <= roomBytes) {
+            usedReserveBytes = 0;
+            return true;
+        }
+        boolean fits = line.mayUseReserve()
+                && roomBytes >= LEAST_ROOM_BYTES
+                && usedReserveBytes + length <= USABLE_RESERVE_BYTES;
+        usedReserveBytes += fits ? length : 0;
+        return fits;
+    }
+
+    /** Writes whole lines, after the mark for those that were lost since the last one. */
+    private void write(byte[] bytes, int lines) {
         var batch = new ByteArrayOutputStream();
         if (mayEndWithinALine) {
             batch.write('\n');
@@ -122,13 +193,7 @@ final class AuditFile implements AutoCloseable {
         if (lostSoFar > reportedLost) {
             batch.writeBytes((gap.apply(lostSoFar - reportedLost) + "\n").getBytes(UTF_8));
         }
-        int lines = 0;
-        do {
-            var line = waiting.remove();
-            waitingBytes.addAndGet(-line.length);
-            batch.writeBytes(line);
-            lines++;
-        } while (!waiting.isEmpty() && batch.size() < Math.min(settings.maxBytes() / 16, 1 << 20));
+        batch.writeBytes(bytes);
         try {
             rotateFor(batch.size());
             append(batch.toByteArray());
@@ -150,9 +215,19 @@ final class AuditFile implements AutoCloseable {
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
             var rest = ByteBuffer.wrap(bytes);
-            while (rest.hasRemaining()) {
-                file.write(rest);
-                mayEndWithinALine = rest.hasRemaining();
+            boolean beganWithinALine = mayEndWithinALine;
+            try {
+                while (rest.hasRemaining()) {
+                    file.write(rest);
+                    mayEndWithinALine = rest.hasRemaining();
+                }
+            } catch (IOException full) {
+                if (rest.position() > 0
+                        && file.size() >= rest.position()) { // tools such as jq stop at a part of a line
+                    file.truncate(file.size() - rest.position());
+                    mayEndWithinALine = beganWithinALine;
+                }
+                throw full;
             }
         }
     }
@@ -187,6 +262,10 @@ final class AuditFile implements AutoCloseable {
             writer.join(CLOSING_TIME);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
+        }
+        long unmarked = lost.get() - reportedLost + waiting.size();
+        if (unmarked > 0) {
+            LOG.warn("the audit log lacks lines, and has no mark for them path={} lines={}", path, unmarked);
         }
     }
 }

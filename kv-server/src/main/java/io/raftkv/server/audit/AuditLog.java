@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Records the calls that the operator has selected, one line of JSON for each. Thread-safe, and never blocks. */
@@ -50,6 +51,9 @@ public final class AuditLog implements AutoCloseable {
             "Check",
             "ServerReflectionInfo");
 
+    /** The outcomes after which a write may have been executed. */
+    private static final Set<String> MAY_BE_EXECUTED = Set.of("OK", "Canceled", "DeadlineExceeded", "Unavailable");
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
@@ -67,16 +71,17 @@ public final class AuditLog implements AutoCloseable {
      * Opens the log, and continues an existing file.
      *
      * @param methods the names of all methods of the server
+     * @param room the bytes that may be written; see {@link AuditSpace#beside}
      * @throws StartRefusedException if the file cannot be written, or the settings name an unknown method
      */
-    public static AuditLog open(AuditSettings settings, Set<String> methods, InstantSource clock) {
+    public static AuditLog open(AuditSettings settings, Set<String> methods, LongSupplier room, InstantSource clock) {
         for (var name : settings.methods()) {
             if (!methods.contains(name) && !name.equals(AuditSettings.ALL) && !name.equals(AuditSettings.CHANGES)) {
                 throw new StartRefusedException("--audit-log-methods '" + name + "': expected '" + AuditSettings.CHANGES
                         + "', '" + AuditSettings.ALL + "', or some of " + String.join(", ", new TreeSet<>(methods)));
             }
         }
-        return new AuditLog(settings, clock, AuditFile.open(settings, lines -> gap(lines, clock)));
+        return new AuditLog(settings, clock, AuditFile.open(settings, room, lines -> gap(lines, clock)));
     }
 
     /** Registers the counter of lost lines. */
@@ -116,7 +121,14 @@ public final class AuditLog implements AutoCloseable {
         if (call.response() != null) {
             Summary.copyResponse(call.response(), line);
         }
-        file.add(Summary.print(line));
+        file.add(Summary.print(line), mayHaveChanged(call));
+    }
+
+    private static boolean mayHaveChanged(AuditedCall call) {
+        return MAY_BE_EXECUTED.contains(call.outcome())
+                && !READS.contains(call.method())
+                && !onlyReads(call.request())
+                && !call.method().equals("Authenticate");
     }
 
     private static boolean onlyReads(@Nullable Message request) {

@@ -3,6 +3,7 @@ package io.raftkv.server.machine;
 import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.api.admission.ObservedCalls;
 import io.raftkv.server.audit.AuditLog;
+import io.raftkv.server.audit.AuditSpace;
 import io.raftkv.server.config.CommonSettings;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.lifecycle.Lifecycle;
@@ -29,7 +30,11 @@ public final class Monitoring {
         var settings = config.requestLogs().audit();
         this.audit = settings == null
                 ? null
-                : parts.add(AuditLog.open(settings, ObservedCalls.methods(), InstantSource.system()));
+                : parts.add(AuditLog.open(
+                        settings,
+                        ObservedCalls.methods(),
+                        AuditSpace.beside(config.dataDir(), settings),
+                        InstantSource.system()));
     }
 
     /** The observer for the calls of clients. May be called once. */

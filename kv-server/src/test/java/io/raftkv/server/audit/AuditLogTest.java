@@ -192,6 +192,65 @@ class AuditLogTest {
                         line -> assertThat(line).contains("kept"));
     }
 
+    @Test
+    void onlyChangesMayUseTheReserveButNotItsLastQuarter() throws IOException {
+        var path = directory.resolve("audit");
+        var settings = new AuditSettings(path, 1 << 20, 2, Set.of("all"), List.of());
+        for (long roomBytes : List.of(-10L << 20, -49L << 20)) {
+            try (var log = open(settings, roomBytes)) {
+                log.record(call("DeleteRange", delete("a", "b"))); // its client has given up
+                log.record(new AuditedCall(CLIENT, "Put", put("a"), null, "ResourceExhausted", ""));
+                log.record(new AuditedCall(CLIENT, "Range", range("a"), null, "OK", ""));
+            }
+        }
+
+        var lines = Files.readAllLines(path);
+        assertThat(lines)
+                .filteredOn(line -> line.contains("method"))
+                .singleElement()
+                .asString()
+                .contains("DeleteRange");
+        assertThat(lines).anyMatch(line -> line.contains("lost"));
+    }
+
+    @Test
+    void changesTakeOnlyALittleOfTheReserveAndTheLossIsMarkedAtTheEnd() throws IOException {
+        var path = directory.resolve("audit");
+        var registry = new SimpleMeterRegistry();
+        try (var log = open(new AuditSettings(path, 100 << 20, 2, Set.of("all"), List.of()), -1)) {
+            log.register(registry);
+            var large = new AuditedCall(CLIENT, "DeleteRange", delete("a", "b"), null, "OK", "x".repeat(1_500_000));
+            Collections.nCopies(3, large).forEach(log::record);
+            await().until(() ->
+                    registry.get("raftkv.audit.lost").functionCounter().count() == 1);
+        }
+
+        var lines = Files.readAllLines(path);
+        assertThat(lines.size()).isEqualTo(3);
+        assertThat(lines.getLast()).endsWith("\"lost\":1}");
+    }
+
+    @Test
+    void theReserveConcernsOnlyALogOnTheDiskOfTheData() {
+        Path data = directory.resolve("not/yet/there");
+        var beside = new AuditSettings(directory.resolve("audit"), 1_000, 2, Set.of("all"), List.of());
+        var elsewhere = new AuditSettings(Path.of("/dev/null"), 1_000, 2, Set.of("all"), List.of());
+
+        assertThat(AuditSpace.beside(data, beside).getAsLong())
+                .isLessThan(directory.toFile().getTotalSpace());
+        assertThat(AuditSpace.beside(data, elsewhere).getAsLong()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aLineIsNotJoinedToThePartThatACrashHasLeft() throws IOException {
+        var path = Files.writeString(directory.resolve("audit"), "{\"time\":");
+        try (var log = open(new AuditSettings(path, 1_000, 2, Set.of("all"), List.of()))) {
+            log.record(call("Put", put("a")));
+        }
+
+        assertThat(Files.readAllLines(path)).hasSize(2).startsWith("{\"time\":");
+    }
+
     private List<String> recorded(String methods, List<Interval> keys, AuditedCall... calls) throws IOException {
         var path = Files.createTempFile(directory, "audit", "");
         try (var log = open(new AuditSettings(path, 1 << 20, 1, Set.of(methods), keys))) {
@@ -203,7 +262,11 @@ class AuditLogTest {
     }
 
     private static AuditLog open(AuditSettings settings) {
-        return AuditLog.open(settings, Set.of("Range"), InstantSource.fixed(Instant.EPOCH));
+        return open(settings, Long.MAX_VALUE);
+    }
+
+    private static AuditLog open(AuditSettings settings, long roomBytes) {
+        return AuditLog.open(settings, Set.of("Range"), () -> roomBytes, InstantSource.fixed(Instant.EPOCH));
     }
 
     private static AuditedCall call(String method, Message request) {
