@@ -22,8 +22,10 @@ final class DelCommand extends Subcommand implements Callable<Integer> {
             var result = client.delete(delete);
             kvctl().format(Style.SIMPLE).delete(result);
             if (result.deleted() >= MANY_KEYS) {
-                err().println("kvctl del: deleted " + result.deleted()
-                        + " keys; until the next compaction, this brings them back: "
+                // One line that ends with the command, which scripts take from it.
+                err().println("kvctl del: deleted " + result.deleted() + " keys; "
+                        + UndoCommand.warningFor(result.deleted())
+                        + "until the next compaction, this brings them back: "
                         + kvctl().toSameStore() + " "
                         + UndoCommand.ofDeletion(delete.range(), result.header().revision()));
             }

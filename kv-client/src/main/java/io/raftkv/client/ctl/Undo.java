@@ -65,13 +65,13 @@ final class Undo {
     }
 
     /** The sizes of values are unknown before they are read. Two versions of so many of the largest fit into the heap. */
-    private static final int KEYS_PER_BATCH = 32;
+    static final int KEYS_PER_BATCH = 32;
 
     /** Below the default limit for a request, which is 1.5 MiB. */
     private static final int BYTES_PER_TXN = 1 << 20;
 
     private static final int MAX_LOST_ANSWERS = 5;
-    private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
+    static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
     private final KvClient client;
     private final long revision;

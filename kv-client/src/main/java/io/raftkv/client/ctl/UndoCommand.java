@@ -6,6 +6,7 @@ import io.raftkv.client.HistoryCompactedException;
 import io.raftkv.client.KeyRange;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
+import io.raftkv.client.RequestRefusedException;
 import io.raftkv.client.Watch;
 import io.raftkv.client.ctl.Undo.Outcome;
 import io.raftkv.client.ctl.format.ControlCharacters;
@@ -26,6 +27,9 @@ import picocli.CommandLine.Option;
                 + " since, and never replaces a write that is made while it runs. Does not write back keys whose lease"
                 + " has ended.")
 final class UndoCommand extends Subcommand implements Callable<Integer> {
+    /** So many revisions may be a large part of what an automatic compaction keeps. */
+    private static final int MANY_REVISIONS = 100;
+
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
 
     @Option(
@@ -51,12 +55,31 @@ final class UndoCommand extends Subcommand implements Callable<Integer> {
     /** The words after {@code kvctl} that undo exactly the deletion of this range at this revision. */
     static String ofDeletion(KeyRange range, long revision) {
         var command = "undo --revision=" + (revision - 1) + " --until=" + revision;
-        var prefix = range.key().toStringUtf8();
         // The revisions are enough. The prefix spares the user the right to read all keys.
-        boolean canBeTyped = ControlCharacters.escape(range.key()).equals(prefix);
-        return canBeTyped && range.equals(KeyRange.prefix(range.key()))
-                ? command + " --prefix=" + ShellWords.quoted(prefix)
-                : command;
+        for (int length = range.key().size(); length > 0; length--) {
+            var prefix = range.key().substring(0, length);
+            if (covers(KeyRange.prefix(prefix).end(), range.end())
+                    && ControlCharacters.escape(prefix).equals(prefix.toStringUtf8())) {
+                return command + " --prefix=" + ShellWords.quoted(prefix.toStringUtf8());
+            }
+        }
+        return command;
+    }
+
+    /** Whether a range with the first end reaches at least as far as one with the second. */
+    private static boolean covers(ByteString end, ByteString otherEnd) {
+        var none = KeyRange.all().end();
+        return end.equals(none) || (!otherEnd.equals(none) && Undo.KEY_ORDER.compare(end, otherEnd) >= 0);
+    }
+
+    /** A clause with what the user must know before undoing the deletion of so many keys; empty if they are few. */
+    static String warningFor(long keys) {
+        long revisions = keys / Undo.KEYS_PER_BATCH;
+        return revisions < MANY_REVISIONS
+                ? ""
+                : "an undo adds " + revisions
+                        + " revisions or more, so first stop any compaction that"
+                        + " keeps a number of revisions, or it may discard the values that are still needed; ";
     }
 
     @Override
@@ -66,9 +89,20 @@ final class UndoCommand extends Subcommand implements Callable<Integer> {
         }
         var range = KeyRange.prefix(ByteString.copyFrom(prefix, kvctl().words()));
         try (var client = kvctl().connect()) {
-            long now = client.get(Get.of(range).content(Get.Content.COUNT))
-                    .header()
-                    .revision();
+            long now;
+            try {
+                now = client.get(Get.of(range).content(Get.Content.COUNT))
+                        .header()
+                        .revision();
+            } catch (RequestRefusedException refused) {
+                if (!refused.code().equals("PERMISSION_DENIED")) {
+                    throw refused;
+                }
+                tell(refused.getMessage()
+                        + "; an undo reads all keys of its --prefix, so give one that this user may read,"
+                        + " or use another user");
+                return 1;
+            }
             long last = until == null ? Math.max(now, revision) : until;
             if (last > now) {
                 tell("revision " + last + " does not exist yet; the current one is " + now);
