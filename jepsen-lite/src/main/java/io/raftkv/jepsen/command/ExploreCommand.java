@@ -89,7 +89,7 @@ final class ExploreCommand extends Subcommand {
             names = "--within",
             paramLabel = "TIME",
             defaultValue = "10m",
-            description = "end the search after this time (default: 10m)")
+            description = "give up after this time, with the exit status 2 (default: 10m)")
     private Duration within = Duration.ZERO;
 
     @Override
@@ -115,8 +115,9 @@ final class ExploreCommand extends Subcommand {
             var left = within.minusNanos(System.nanoTime() - start);
             var space = new StateSpace(search.bounds()).lookingAhead();
             err().println("Searching with " + search.subject());
-            if (search(space, search.events(), left, " (" + search.subject() + ")") == JepsenLite.VIOLATION) {
-                return JepsenLite.VIOLATION;
+            int status = search(space, search.events(), left, " (" + search.subject() + ")");
+            if (status != JepsenLite.GOOD) {
+                return status;
             }
         }
         return JepsenLite.GOOD;
@@ -129,6 +130,11 @@ final class ExploreCommand extends Subcommand {
             err().println(describe(progress));
             return progress.elapsed().compareTo(time) < 0 && progress.steps() < events;
         });
+        if (violation.isEmpty() && !last[0].isComplete() && last[0].steps() < events) {
+            out().println("unknown: the time ran out after " + describe(last[0]) + "; there are more" + note
+                    + (note.isEmpty() ? ". Raise --within, or lower a bound" : ". Raise --within"));
+            return JepsenLite.UNKNOWN;
+        }
         if (violation.isEmpty()) {
             out().println("no violation: " + describe(last[0])
                     + (last[0].isComplete() ? ", which is all there is within these bounds" : "; there are more")

@@ -9,6 +9,8 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs, searches and their reports. */
 class JepsenLiteTest extends CommandTest {
@@ -20,6 +22,13 @@ class JepsenLiteTest extends CommandTest {
                 .containsPattern("no violation: \\d+ states within \\d+ events, .*, which is all there is");
         assertThat(run("explore", "--servers=9")).isEqualTo(2);
         assertThat(text(err)).contains("the number of servers is 9, but must be from 2 to 4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"explore --within=1ms", "explore --terms=3 --within=1ms"})
+    void explorationThatRunsOutOfTimeHasNotPassed(String command) {
+        assertThat(run(command.split(" "))).isEqualTo(2);
+        assertThat(text(out)).contains("unknown: the time ran out after ");
     }
 
     @Test
