@@ -154,6 +154,7 @@ final class RunCommand extends Subcommand {
             }
             warnOfEarlier(SystemSearch.SHRUNK, ", until a shrink replaces it");
             warnOfEarlier(SystemSearch.UNCONFIRMED, ", until a search replaces it");
+            warnOfEarlier(SystemSearch.ERROR_LOGS, ", until another error replaces it");
             return runTests();
         }
     }

@@ -10,6 +10,7 @@ import io.raftkv.jepsen.run.SavedRun;
 import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestSpec;
 import io.raftkv.jepsen.run.World;
+import io.raftkv.raft.storage.FileTrouble;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -108,6 +109,19 @@ record RunReport(
             err.println("report: " + page + ", with history.jsonl, schedule.txt and run.json beside it");
             if (!result.isViolated()) {
                 traces.delete(); // they are large
+            }
+        }
+    }
+
+    /** Writes only the logs of a run, to a subdirectory. Does not throw, because the reason for that is more important. */
+    void writeLogs(String subdirectory, Retelling run) {
+        if (directory != null && !run.logs().values().stream().allMatch(String::isBlank)) {
+            Path logs = directory.resolve(subdirectory);
+            try {
+                RunDirectory.writeLogs(run.logs(), logs);
+                err.println("the output of the servers and clients is in " + logs);
+            } catch (IOException e) {
+                err.println("cannot write the output of the servers to " + logs + ": " + FileTrouble.reason(e));
             }
         }
     }

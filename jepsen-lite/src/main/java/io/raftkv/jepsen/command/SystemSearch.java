@@ -9,6 +9,7 @@ import io.raftkv.jepsen.process.HarnessException;
 import io.raftkv.jepsen.process.ProcessTrial;
 import io.raftkv.jepsen.process.SystemWorld;
 import io.raftkv.jepsen.report.CiReport;
+import io.raftkv.jepsen.report.Retelling;
 import io.raftkv.jepsen.run.Plan;
 import io.raftkv.jepsen.run.Runner;
 import io.raftkv.jepsen.run.TestResult;
@@ -38,6 +39,9 @@ final class SystemSearch {
     static final String SHRUNK = "shrunk";
 
     static final String UNCONFIRMED = "unconfirmed";
+
+    /** The directory for the output of a run that could not be finished, and so has no report. */
+    static final String ERROR_LOGS = "error-logs";
 
     /** More crashes than this in a search are not the machine's fault alone. */
     private static final int EXCUSED_CRASHES = 1;
@@ -138,7 +142,15 @@ final class SystemSearch {
     }
 
     private TestResult run(Plan plan) {
-        return run(plan, line -> report.err().println("seed " + plan.spec().seed() + ": " + line));
+        last = null;
+        try {
+            return run(plan, line -> report.err().println("seed " + plan.spec().seed() + ": " + line));
+        } catch (HarnessException brokenOff) {
+            if (last instanceof Retelling opened) {
+                report.writeLogs(ERROR_LOGS, opened);
+            }
+            throw brokenOff;
+        }
     }
 
     private TestResult run(Plan plan, Consumer<String> progress) {

@@ -48,11 +48,15 @@ public final class RunDirectory {
         Files.createDirectories(directory);
         HistoryFormat.JSONL.write(input.history(), directory.resolve("history.jsonl"));
         Files.writeString(directory.resolve("schedule.txt"), schedule + System.lineSeparator());
-        for (var log : input.logs().entrySet()) {
-            Files.writeString(
-                    Files.createDirectories(directory.resolve("logs")).resolve(log.getKey() + ".log"), log.getValue());
-        }
+        writeLogs(input.logs(), directory.resolve("logs"));
         return HtmlReport.write(input, directory);
+    }
+
+    /** Writes each log as {@code NAME.log}, and creates the directory if there is any. */
+    public static void writeLogs(Map<String, String> logs, Path directory) throws IOException {
+        for (var log : logs.entrySet()) {
+            Files.writeString(Files.createDirectories(directory).resolve(log.getKey() + ".log"), log.getValue());
+        }
     }
 
     private static ReportInput inputOf(

@@ -307,6 +307,8 @@ class SystemIT {
         assertThat(printed.status()).isEqualTo(2);
         assertThat(printed.text())
                 .contains("before any fault, n", "exit status 1", "unknown flag", "is that of an earlier run");
+        assertThat(report("error-logs/n1.log") + report("error-logs/n2.log") + report("error-logs/n3.log"))
+                .contains("unknown flag");
     }
 
     @Test
