@@ -1,5 +1,6 @@
 package io.raftkv.jepsen.command;
 
+import io.raftkv.jepsen.checker.Verdict;
 import io.raftkv.jepsen.node.NodeDraw;
 import io.raftkv.jepsen.node.NodeWorld;
 import io.raftkv.jepsen.process.HarnessException;
@@ -144,9 +145,8 @@ final class SearchRun {
         double seconds = all.elapsed().toMillis() / 1e3;
         if (found.isEmpty()) {
             out.printf("no violation in %.1f s: %s%n", seconds, runs(all));
-            if (all.good() == 0) {
-                search.lastUnknown().ifPresent(this::explainUnknown);
-            } else if (all.good() < FEW_RUNS) {
+            search.lastUnknown().ifPresent(last -> explainUnknown(last, all.good()));
+            if (all.good() > 0 && all.good() < FEW_RUNS) {
                 out.println("little was tested: only " + runs(all.good(), "")
                         + " had a verdict, and some mistakes take " + FEW_RUNS
                         + " or more to show; search for longer with --within, or on a less busy machine");
@@ -163,10 +163,17 @@ final class SearchRun {
         return report.conclude(world, violation);
     }
 
-    private void explainUnknown(TestResult result) {
-        out.println(
-                "no run had a verdict; the last one was seed " + result.spec().seed() + ":");
-        new Outcome(result).printFindings(out);
+    private void explainUnknown(TestResult result, long goodRuns) {
+        out.println((goodRuns == 0 ? "no run had a verdict; the last one" : "the last run that showed too little")
+                + " was seed " + result.spec().seed() + ":");
+        if (goodRuns == 0) {
+            new Outcome(result).printFindings(out);
+        } else { // a line that begins with "unknown:" would look like the verdict of the search
+            result.findings().stream()
+                    .filter(finding -> !(finding.verdict() instanceof Verdict.Valid))
+                    .forEach(finding -> out.println(
+                            "  " + finding.check() + ": " + finding.verdict().explanation()));
+        }
     }
 
     private static String runs(Search.Progress progress) {

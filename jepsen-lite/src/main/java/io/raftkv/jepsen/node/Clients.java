@@ -14,9 +14,11 @@ import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.NotDoneException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -54,6 +56,8 @@ final class Clients {
     private final Map<String, String> firstStrays = new TreeMap<>();
 
     private final Map<String, Integer> strays = new HashMap<>();
+    private final Set<Node> haveServed = new HashSet<>();
+    private long turnsTaken;
 
     Clients(
             Plan plan,
@@ -100,6 +104,7 @@ final class Clients {
         events.at(at, () -> {
             var client = working.get(number);
             if (isTaken && !client.process.waits() && plan.operations().include(new Operations.Start(at, number))) {
+                turnsTaken = Math.max(turnsTaken, place + 1);
                 var request = workload.next(new NodeWorkload.Turn(number, place, random));
                 send(client, request, outcome -> {});
             }
@@ -122,6 +127,22 @@ final class Clients {
                     () -> askAll(reader, workload.followUps(), FINAL_TRIES, () -> answered.add(reader.node)));
         }
         return answered;
+    }
+
+    /**
+     * Sends a write to each of some nodes, and runs {@code onSuccess} for each that succeeds. These writes are not in the history of
+     * the run, so they must come after the last read.
+     *
+     * @param aside records them instead
+     */
+    void writeFinally(List<Node> nodes, Recorder aside, Runnable onSuccess) {
+        var random = new SplittableRandom(plan.spec().seed() + turnsTaken);
+        for (Client reader : readers) {
+            if (nodes.contains(reader.node)) {
+                var writer = new Client(reader.node, new ClientProcess(aside, reader.process.number(), 1));
+                ask(writer, workload.anyWrite(() -> new NodeWorkload.Turn(0, turnsTaken++, random)), 1, onSuccess);
+            }
+        }
     }
 
     /** Sends one request after another, and runs {@code then} if all have succeeded. */
@@ -187,6 +208,9 @@ final class Clients {
 
     private void accept(Sent sent, Body answer) {
         var reply = sent.request().replyOf(answer);
+        if (reply.answer() != null) {
+            haveServed.add(sent.client().node());
+        }
         finish(sent, reply.answer(), reply.failure());
     }
 
@@ -221,6 +245,11 @@ final class Clients {
         var end = operation.completion();
         return end != null
                 && (end.type() == EventType.OK || String.valueOf(end.error()).matches("error 2[012](:.*)?"));
+    }
+
+    /** Whether any request to this node has succeeded. */
+    boolean hasServed(Node node) {
+        return haveServed.contains(node);
     }
 
     boolean areIdle() {

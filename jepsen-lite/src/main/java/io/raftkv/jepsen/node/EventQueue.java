@@ -3,6 +3,7 @@ package io.raftkv.jepsen.node;
 import io.raftkv.jepsen.process.HarnessException;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -54,6 +55,13 @@ final class EventQueue {
 
     void after(long nanos, Runnable action) {
         at(now + nanos, action);
+    }
+
+    /** A condition that holds from so many nanoseconds after now. */
+    BooleanSupplier hasPassed(long nanos) {
+        var isOver = new AtomicBoolean();
+        after(nanos, () -> isOver.set(true));
+        return isOver::get;
     }
 
     /**

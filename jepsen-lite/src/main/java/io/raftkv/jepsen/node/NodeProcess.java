@@ -32,12 +32,14 @@ final class NodeProcess {
     private static final int PIPE_BYTES = 4 << 10;
 
     private static final int BYTES_PER_READ = 64 << 10;
+    private static final int FIRST_LINE_BYTES = 256;
     private static final long EXIT_MILLIS = 1_000;
     private static final int SIGINT_EXIT = 130;
     private static final int SIGTERM_EXIT = 143;
     private static final boolean HAS_PROC = Files.isDirectory(Path.of("/proc/self/task"));
 
     private final String name;
+    private final Path program;
     private final Process process;
     private final ExecutorService writer =
             Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
@@ -55,13 +57,13 @@ final class NodeProcess {
      */
     NodeProcess(String name, ProcessBuilder command) {
         this.name = name;
+        this.program = Path.of(command.command().getFirst());
         try {
             process = command.start();
         } catch (IOException e) {
-            String program = command.command().getFirst();
-            String advice = !Files.isRegularFile(Path.of(program))
+            String advice = !Files.isRegularFile(program)
                     ? "there is no such program"
-                    : Files.isExecutable(Path.of(program))
+                    : Files.isExecutable(program)
                             ? "check that its first line names an interpreter that exists, and does not end with CR LF"
                             : "make it executable with chmod +x, or put its interpreter before it";
             throw new HarnessException("cannot run " + program + ": " + advice, e);
@@ -163,12 +165,38 @@ final class NodeProcess {
             // The signal may have gone to the whole process group. Then the tester is about to end, too.
             LockSupport.parkNanos(EXIT_MILLIS * 1_000_000);
         }
+        String flaw = lines == 0 && process.exitValue() != 0 ? flawOfFirstLine() : "";
+        if (!flaw.isEmpty()) {
+            throw new HarnessException("cannot run " + program + ": " + flaw);
+        }
         String rest = line.size() == 0 ? "" : " and the unfinished line " + ProtocolViolation.quote(unfinishedLine());
         return new ProtocolViolation(
                 name,
                 "ended",
                 "ended with exit status " + process.exitValue() + " after " + lines + (lines == 1 ? " line" : " lines")
                         + rest + "; expected it to run until its input ends");
+    }
+
+    /** Why a script has not reached its interpreter; empty if nothing is known. Without a line #!, the system runs it with sh. */
+    private String flawOfFirstLine() {
+        String start;
+        try (var input = Files.newInputStream(program)) {
+            start = new String(input.readNBytes(FIRST_LINE_BYTES), StandardCharsets.UTF_8);
+        } catch (IOException onThePath) {
+            return "";
+        }
+        if (start.startsWith("\uFEFF")) {
+            return "it begins with a byte order mark; save it as UTF-8 without one";
+        } else if (start.startsWith("#!")) {
+            return start.split("\n", -1)[0].endsWith("\r")
+                    ? "its first line ends with CR LF; save it with LF line ends"
+                    : "";
+        }
+        boolean isOtherScript =
+                start.indexOf(0) < 0 && program.toString().matches(".*\\.(py|[cm]?js|rb|pl|lua|php|clj)");
+        return isOtherScript
+                ? "its first line names no interpreter; add one with #!, or put its interpreter before it"
+                : "";
     }
 
     /** Finds the processes that this one has started, such as the program behind a script. */

@@ -1,10 +1,13 @@
 package io.raftkv.jepsen.node;
 
 import io.raftkv.common.Internal;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.workload.Attempt;
 import io.raftkv.jepsen.workload.Invocation;
 import io.raftkv.jepsen.workload.NotDoneException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,21 @@ public record NodeRequest(
     /** An operation whose response says only that it succeeded. */
     public static NodeRequest of(String function, @Nullable String key, @Nullable Object value, Body body) {
         return new NodeRequest(function, key, value, body, answer -> value);
+    }
+
+    /** Whether an operation changes the data of the servers. */
+    public static boolean writes(String function, @Nullable Object value) {
+        if (function.equals("txn") && value instanceof List<?> steps) {
+            return steps.stream().anyMatch(step -> step instanceof List<?> parts && !"r".equals(parts.getFirst()));
+        }
+        return !function.endsWith("read") && !function.endsWith("poll") && !function.endsWith("offsets");
+    }
+
+    /** Whether a client has ever been told that a write has succeeded. */
+    public static boolean hasWritten(History history) {
+        return history.events().stream()
+                .anyMatch(event ->
+                        event.type() == EventType.OK && !event.isNemesis() && writes(event.function(), event.value()));
     }
 
     /**

@@ -15,14 +15,12 @@ import io.raftkv.jepsen.run.TestResult;
 import io.raftkv.jepsen.run.TestResult.Finding;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,14 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class NodeRun implements ReplayableWorld, Node.Context {
 
     private static final long SECOND = 1_000_000_000;
-
-    /** How long nodes may take after the last fault to agree, and to serve again. */
-    private static final Duration TO_CONVERGE = Duration.ofSeconds(10);
-
-    private static final Duration TO_RECOVER = Duration.ofSeconds(30);
-
-    /** Both limits grow by this many times the mean latency. */
-    private static final int HOPS = 100;
 
     private static final int LINES_OF_LOG = 10;
 
@@ -85,6 +75,10 @@ final class NodeRun implements ReplayableWorld, Node.Context {
     private @Nullable Verdict lastVerdict;
     private int checkedEvents;
     private long lastMessageId;
+
+    /** Messages between nodes and services, without those for the final writes, which are not in the history. */
+    private long messagesOfOperations;
+
     private long reportedAt = System.nanoTime();
 
     NodeRun(Plan plan, NodeProgram program, NodeWorld world, BooleanSupplier isSearchOver) {
@@ -145,7 +139,7 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         }
         clients.start();
         keepWatch();
-        pass(plan.spec().time().toNanos());
+        runUntil(events.hasPassed(plan.spec().time().toNanos()));
     }
 
     private void keepWatch() {
@@ -158,12 +152,6 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                             + plan.spec().time().toSeconds() + " s");
         }
         events.after(SECOND / 10, this::keepWatch);
-    }
-
-    private void pass(long nanos) {
-        var isOver = new AtomicBoolean();
-        events.after(nanos, () -> isOver.set(true));
-        runUntil(isOver::get);
     }
 
     private void runUntil(BooleanSupplier isDone) {
@@ -182,58 +170,13 @@ final class NodeRun implements ReplayableWorld, Node.Context {
 
     @Override
     public void checkRecovery(List<Finding> findings) {
-        Verdict recovery = recover();
+        var recovery =
+                new NodeRecovery(plan, workload, nodes, clients, events, this::runUntil, this::history, this::checked);
+        Verdict ofReads = recovery.ofReads();
+        messagesOfOperations = network.betweenServers();
+        Verdict verdict = recovery.ofWrites(ofReads);
         nodes.forEach(Node::listen);
-        findings.add(new Finding("recovery", unlessTesterWasSlow(recovery)));
-    }
-
-    /** Repeats the final requests until their answers settle the matter or the time is up. */
-    private Verdict recover() {
-        runUntil(clients::areIdle);
-        long begun = events.now();
-        Duration allowed = (workload.converges() ? TO_CONVERGE : TO_RECOVER)
-                .plus(program.latency().mean().multipliedBy(HOPS));
-        for (int round = 1; ; round++) {
-            boolean isLast = events.now() - begun >= allowed.toNanos();
-            List<Node> first = readFinally();
-            List<Node> answered = workload.converges() && first.size() == nodes.size() ? confirm(first) : first;
-            // Any node's answer can reveal a mistake, so one that is still catching up gets a second chance.
-            boolean needsAll = workload.converges() || (round == 1 && !isLast);
-            boolean serves = needsAll ? answered.size() == nodes.size() : !answered.isEmpty();
-            if (serves && (isLast || !(checked() instanceof Verdict.Invalid soFar && workload.mayHeal(soFar)))) {
-                return new Verdict.Valid(answered.size() + " of " + nodes.size() + " nodes answered at the end");
-            }
-            if (isLast) {
-                return new Verdict.Invalid(nodes.stream()
-                                .filter(node -> !answered.contains(node))
-                                .map(Node::name)
-                                .collect(Collectors.joining(", "))
-                        + " did not answer the final requests with success, "
-                        + allowed.toMillis() / 1e3 + " s after all faults were healed");
-            }
-            events.excusePause();
-            pass(SECOND);
-        }
-    }
-
-    /** Sends the final requests once, and returns the nodes that have answered all of them. */
-    private List<Node> readFinally() {
-        List<Node> answered = clients.readFinally();
-        runUntil(clients::areIdle);
-        return answered;
-    }
-
-    /** Asks again while the answers are right. A node that answers none of these requests has confirmed nothing. */
-    private List<Node> confirm(List<Node> answered) {
-        var again = new HashSet<Node>();
-        for (int i = 0; i < NodeWorkload.CONFIRMATIONS; i++) {
-            if (!(checked() instanceof Verdict.Valid)) {
-                return answered;
-            }
-            events.excusePause();
-            again.addAll(readFinally());
-        }
-        return answered.stream().filter(again::contains).toList();
+        findings.add(new Finding("recovery", unlessTesterWasSlow(verdict)));
     }
 
     /** The verdict on the history so far, which is computed once for each length. */
@@ -280,8 +223,8 @@ final class NodeRun implements ReplayableWorld, Node.Context {
                 new Verdict.Valid(String.format(
                         Locale.ROOT,
                         "the nodes sent each other %d messages, %.1f for each operation",
-                        network.betweenServers(),
-                        (double) network.betweenServers() / operations))));
+                        messagesOfOperations,
+                        (double) messagesOfOperations / operations))));
         findings.addFirst(new Finding("test", Examination.both(tested, NodeWorkloads.everyKindServed(history))));
         if (program.availability() > 0) {
             findings.add(new Finding("availability", unlessTesterWasSlow(availability(history))));
@@ -325,6 +268,13 @@ final class NodeRun implements ReplayableWorld, Node.Context {
         }
         if (nodes.size() > 1 && workload.isReplicated() && !network.hasSharedAnything()) {
             notes.add("nothing was replicated: the nodes sent no message to each other or to a service");
+        }
+        var useless = nodes.stream()
+                .filter(node -> !clients.hasServed(node))
+                .map(Node::name)
+                .toList();
+        if (!useless.isEmpty() && useless.size() < nodes.size()) { // otherwise, a finding says so
+            notes.add(String.join(", ", useless) + " never answered a client with success");
         }
         notes.replaceAll(note -> "note: " + note);
         notes.add("timing: " + whyHistoriesDiffer());

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** What the clients of programs ask, and how the answers are judged. An object is for one run. */
 @Internal
@@ -39,6 +41,16 @@ public interface NodeWorkload {
     /** The request of a client that only reads. Workloads in which a stale read proves nothing make their usual one. */
     default NodeRequest nextOfReader(Turn turn) {
         return next(turn);
+    }
+
+    /** The first request of these turns that changes something, and that a server which works does not refuse. */
+    default NodeRequest anyWrite(Supplier<Turn> turns) {
+        return Stream.generate(turns)
+                .map(this::next)
+                .filter(request ->
+                        !request.function().equals("cas") && NodeRequest.writes(request.function(), request.value()))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** What a node is asked after all faults are healed. */

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Judges from the answers of their clients whether the servers of a described system took part in a run, and in its faults. */
 final class ServerAnswers {
@@ -24,14 +23,6 @@ final class ServerAnswers {
         this.hasPrograms = hasPrograms;
     }
 
-    /** Whether an operation changes the state of the servers. */
-    static boolean writes(String function, @Nullable Object value) {
-        if (function.equals("txn") && value instanceof List<?> steps) {
-            return steps.stream().anyMatch(step -> step instanceof List<?> parts && !"r".equals(parts.getFirst()));
-        }
-        return !function.endsWith("read");
-    }
-
     /**
      * Lets a client perform a request. Any thread may call it.
      *
@@ -41,7 +32,7 @@ final class ServerAnswers {
         long outage = servers.outage();
         Reply reply = client.ask(request);
         // A client may hand out ids that it has fetched before.
-        boolean needsServer = writes(request.function(), request.value())
+        boolean needsServer = NodeRequest.writes(request.function(), request.value())
                 && !request.function().equals("generate");
         if (needsServer && reply.answer() != null && outage != 0 && outage == servers.outage()) {
             throw new HarnessException(

@@ -42,7 +42,6 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a described system, in real time. The time of its history and logs is 0 when the clients begin. */
@@ -354,11 +353,7 @@ final class SystemRun implements World, Retelling {
 
     /** If writes never worked, the client is the likely cause, and the faults are not. */
     private Verdict notRecovered(String objection) {
-        boolean hasEverWritten = history().events().stream()
-                .anyMatch(event -> event.type() == EventType.OK
-                        && !event.isNemesis()
-                        && ServerAnswers.writes(event.function(), event.value()));
-        return !hasEverWritten && objection.startsWith(NO_WRITE)
+        return !NodeRequest.hasWritten(history()) && objection.startsWith(NO_WRITE)
                 ? new Verdict.Unknown("before and after the faults, " + objection + "; see logs/clients.log")
                 : new Verdict.Invalid(
                         ProcessRecovery.LIMIT.toSeconds() + " s after the last fault was healed, " + objection);
@@ -404,14 +399,11 @@ final class SystemRun implements World, Retelling {
         return true;
     }
 
-    /** A request that changes something, and that a server which works does not refuse. */
     private NodeRequest anyWrite() {
         var random = new SplittableRandom(plan.spec().seed() + turns.get());
-        return Stream.generate(() -> next(0, random))
-                .filter(request ->
-                        !request.function().equals("cas") && ServerAnswers.writes(request.function(), request.value()))
-                .findFirst()
-                .orElseThrow();
+        synchronized (workload) {
+            return workload.anyWrite(() -> new NodeWorkload.Turn(0, turns.getAndIncrement(), random));
+        }
     }
 
     private Verdict check() {

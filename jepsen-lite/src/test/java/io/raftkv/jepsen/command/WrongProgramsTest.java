@@ -139,6 +139,50 @@ class WrongProgramsTest {
         assertThat(run.output()).contains("own-write");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"broadcast", "g-set", "g-counter", "lin-kv", "txn-list-append", "txn-rw-register", "kafka"})
+    void nodeThatStopsAcceptingWritesHasNotRecovered(String workload) {
+        assertThat(alone(workload, "stops-writing").violations())
+                .singleElement()
+                .asString()
+                .startsWith("violation: recovery: the nodes answered the final reads, but accepted no write")
+                .contains("ended with: ");
+    }
+
+    @Test
+    void nodesThatNeverServeAreNoted() {
+        assertThat(run("echo", "only-n1", "--nodes 3 --time 2s").output())
+                .contains("note: n2, n3 never answered a client with success");
+    }
+
+    @Test
+    void nodeThatRefusesEverythingHasItsErrorShown() {
+        assertThat(alone("echo", "refuses-echo").output()).contains("30.0 s after the clients stopped: error 11");
+    }
+
+    @Test
+    void runThatIsTooShortToTestCommitsSaysSo() {
+        assertThat(run("kafka", "forgets-commits", "--nodes 1 --time 4s --rate 10")
+                        .output())
+                .contains("so commits were not tested");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'\uFEFF#!/usr/bin/env python3\n', byte order mark",
+        "'#!/usr/bin/env python3\r\n', CR LF",
+        "'', names no interpreter"
+    })
+    void scriptThatDoesNotReachItsInterpreterIsNoViolation(String firstLine, String cause) throws IOException {
+        Path script = Files.writeString(directory.resolve("node.py"), firstLine + "print(input())\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+
+        ExampleRun run = ExampleRun.of(script.toString(), "--workload echo --time 1s");
+
+        assertThat(run.exitCode()).as(run.output()).isEqualTo(JepsenLite.UNKNOWN);
+        assertThat(run.output()).contains(cause);
+    }
+
     @Test
     void nodeThatAbortsSomeTransactionsHasRecovered() {
         alone("txn-list-append", "aborts").assertGood();

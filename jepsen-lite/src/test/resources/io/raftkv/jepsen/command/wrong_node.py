@@ -26,6 +26,12 @@ def refuses_to_confirm(client):
     return MISTAKE == "refuses-to-confirm" and int(client[1:]) > 5 and clients.count(client) > 1
 
 
+def hangs(body, node):
+    steps = body.get("txn", [])
+    writes = body["type"] in ("add", "broadcast", "send", "write", "cas") or any(step[0] != "r" for step in steps)
+    return (MISTAKE == "stops-writing" and writes and requests > 100) or (MISTAKE == "only-n1" and node != "n1")
+
+
 def send(src, dest, body):
     print(json.dumps({"src": src, "dest": dest, "body": body}), flush=True)
 
@@ -135,6 +141,8 @@ for line in sys.stdin:
         answer["tick_ms"] = 1000
     elif body["type"] not in ("tick", "topology"):
         requests += 1
+        if hangs(body, message["dest"]):
+            continue
         try:
             if MISTAKE == "refuses-" + body["type"] or refuses_to_confirm(message["src"]):
                 raise Refused(11)

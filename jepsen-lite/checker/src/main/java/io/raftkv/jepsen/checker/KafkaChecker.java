@@ -89,7 +89,16 @@ public final class KafkaChecker implements Checker {
         return seen == 0
                 ? new Verdict.Unknown("no poll returned a message")
                 : new Verdict.Valid(acknowledged.size() + " messages were acknowledged and " + seen
-                        + " polled; no poll skipped or reordered one");
+                        + " polled; no poll skipped or reordered one"
+                        + (answered.stream().anyMatch(KafkaChecker::listsAnOffset)
+                                ? ""
+                                : "; no committed offset was listed, so commits were not tested"));
+    }
+
+    private static boolean listsAnOffset(Answered each) {
+        return each.is("list_committed_offsets")
+                && each.argument() instanceof List<?> keys
+                && keys.stream().anyMatch(key -> offset(each.answer(), key, 0) > 0);
     }
 
     private static List<Entry> entries(Answered poll) throws UnsuitableEventException {
@@ -226,6 +235,9 @@ public final class KafkaChecker implements Checker {
 
     /** A list may be stale. But if none ever shows an offset, not even to clients that have committed one, they are not kept. */
     private static @Nullable Verdict checkRemembered(List<Answered> answered) {
+        if (answered.stream().anyMatch(KafkaChecker::listsAnOffset)) {
+            return null;
+        }
         var commits = new HashMap<List<Object>, Operation>();
         var empty = new ArrayList<Operation>();
         Operation forgotten = null;
@@ -237,9 +249,7 @@ public final class KafkaChecker implements Checker {
                         .forEach(key -> commits.put(List.of(client, key), each.operation()));
             } else if (each.is("list_committed_offsets") && each.argument() instanceof List<?> keys) {
                 for (Object key : keys) {
-                    if (offset(each.answer(), key, 0) > 0) {
-                        return null;
-                    } else if (commits.containsKey(List.of(client, key))) {
+                    if (commits.containsKey(List.of(client, key))) {
                         forgotten = commits.get(List.of(client, key));
                         empty.add(each.operation());
                     }
