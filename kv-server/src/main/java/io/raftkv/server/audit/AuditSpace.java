@@ -1,5 +1,6 @@
 package io.raftkv.server.audit;
 
+import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.StorageOptions;
 import io.raftkv.server.config.AuditSettings;
 import java.io.IOException;
@@ -21,8 +22,8 @@ public final class AuditSpace {
             try {
                 return settings.isStandardOutput() || !device(data).equals(device(existing(settings.path())))
                         ? Long.MAX_VALUE
-                        : data.toFile().getUsableSpace() - StorageOptions.DEFAULTS.reserveBytes();
-            } catch (IOException justMoved) {
+                        : NioDisk.usableBytes(data) - StorageOptions.DEFAULTS.reserveBytes();
+            } catch (IOException unknown) { // better to try the write than to lose the line
                 return Long.MAX_VALUE;
             }
         };
