@@ -95,7 +95,7 @@ final class SnapshotCommands extends Subcommand {
         String kept = "";
         try {
             var saved = write(part, output -> client.snapshot(endpoint, output));
-            if (current.isEmpty() && Files.isRegularFile(file) && Files.mismatch(file, part) >= 0) {
+            if (current.isEmpty() && Files.isRegularFile(file) && mayDiffer(file, part)) {
                 kept = ". The earlier snapshot, which may have more, is kept as " + moveAside(file);
             }
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -111,6 +111,11 @@ final class SnapshotCommands extends Subcommand {
                     + " has all acknowledged writes; see kvctl diagnose" + kept);
         }
         warnOfOtherKeyspaces(endpoint);
+    }
+
+    /** The earlier snapshot may be that of another user, which this one can rename, but not read. */
+    private static boolean mayDiffer(Path earlier, Path later) throws IOException {
+        return !Files.isReadable(earlier) || Files.mismatch(earlier, later) >= 0;
     }
 
     /** Gives a file the first free name NAME.before-stale-N, and returns that. */
