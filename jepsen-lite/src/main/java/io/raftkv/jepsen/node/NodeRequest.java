@@ -41,7 +41,7 @@ public record NodeRequest(
         return new NodeRequest(function, key, value, body, answer -> value);
     }
 
-    /** Whether an operation changes the data of the servers. */
+    /** Whether an operation changes the data of the servers. The offsets that consumers commit do not count as data. */
     public static boolean writes(String function, @Nullable Object value) {
         if (function.equals("txn") && value instanceof List<?> steps) {
             return steps.stream().anyMatch(step -> step instanceof List<?> parts && !"r".equals(parts.getFirst()));

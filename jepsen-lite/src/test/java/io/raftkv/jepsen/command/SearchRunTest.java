@@ -34,6 +34,18 @@ class SearchRunTest {
                 .contains("little was tested: only 1 run had a verdict");
     }
 
+    @Test
+    void aGoodSearchSaysWhyOtherRunsHadNoVerdict() throws Exception {
+        String output;
+        do { // on a busy machine, there may be time for only one run
+            output = searchBriefly(new Verdict.Valid("fine"), JepsenLite.GOOD);
+        } while (!output.contains("showed too little"));
+
+        assertThat(output)
+                .contains("was seed 7", "  test: the run was given up")
+                .doesNotContain("unknown:");
+    }
+
     /** The output of a search whose first run has this verdict. All further runs have none. */
     private static String searchBriefly(Verdict first, int expectedExitCode) throws Exception {
         var text = new StringWriter();
