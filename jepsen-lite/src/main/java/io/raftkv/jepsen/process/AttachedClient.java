@@ -40,6 +40,7 @@ final class AttachedClient implements AutoCloseable {
     private final Duration timeout;
     private @Nullable Connection connection;
     private boolean isClosed;
+    private volatile boolean hasConnected;
     private volatile boolean hasAnswered;
     private volatile boolean hasSucceeded;
     private volatile String lastFailure = "";
@@ -55,6 +56,11 @@ final class AttachedClient implements AutoCloseable {
     /** The name of its server. */
     String server() {
         return server;
+    }
+
+    /** Whether its connector has ever returned a client. */
+    boolean hasConnected() {
+        return hasConnected;
     }
 
     /** Whether it has ever answered, if only with {@code info}, instead of hanging, dying or throwing. */
@@ -75,7 +81,7 @@ final class AttachedClient implements AutoCloseable {
     /**
      * Performs a request.
      *
-     * @throws HarnessException if the client breaks the protocol
+     * @throws HarnessException if the client breaks the protocol, or throws an {@link Error}
      */
     Reply ask(NodeRequest request) {
         Connection current = connect();
@@ -84,7 +90,12 @@ final class AttachedClient implements AutoCloseable {
         request.body().fields().forEach((name, value) -> fields.put(String.valueOf(name), value));
         try {
             var answer = current.client()
-                    .thenComposeAsync(client -> attempt(() -> client.invoke(fields)), current.thread())
+                    .thenComposeAsync(
+                            client -> {
+                                hasConnected = true;
+                                return attempt(() -> client.invoke(fields));
+                            },
+                            current.thread())
                     .get(limit.toNanos(), TimeUnit.NANOSECONDS);
             Reply reply = replyOf(request, answer);
             hasAnswered = true;
@@ -96,6 +107,9 @@ final class AttachedClient implements AutoCloseable {
             Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
             if (cause instanceof Malformed) {
                 throw new HarnessException("the client of " + server + " " + cause.getMessage(), cause);
+            }
+            if (cause instanceof Error) { // such as a failed assertion, which says nothing about the request's outcome
+                throw new HarnessException("the client of " + server + " threw " + cause, cause);
             }
             String text = ClientProgram.shown(
                     cause instanceof IOException ? String.valueOf(cause.getMessage()) : cause.toString());

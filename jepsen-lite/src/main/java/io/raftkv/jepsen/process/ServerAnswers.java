@@ -48,17 +48,19 @@ final class ServerAnswers {
      * @param answeredFinalReads the names of the servers that have done so
      */
     Optional<Verdict> verdict(Set<String> answeredFinalReads) {
-        return mutePrograms().or(() -> warning(answeredFinalReads));
+        return untested().or(() -> warning(answeredFinalReads));
     }
 
-    private Optional<Verdict> mutePrograms() {
-        var mute = serversWithout(AttachedClient::hasAnswered);
+    private Optional<Verdict> untested() {
+        var mute = serversWithout(hasPrograms ? AttachedClient::hasAnswered : AttachedClient::hasConnected);
         return clients.stream()
-                .filter(client -> hasPrograms && mute.contains(client.server()))
+                .filter(client -> mute.contains(client.server()))
                 .findFirst()
                 .map(client -> new Verdict.Unknown("nothing was tested at " + String.join(", ", mute)
-                        + ", where no client ever printed an answer: " + client.lastFailure()
-                        + "; see logs/clients.log, and answer fail or info if a server refuses"));
+                        + (hasPrograms
+                                ? ", where no client ever printed an answer: " + client.lastFailure()
+                                        + "; see logs/clients.log, and answer fail or info if a server refuses"
+                                : ", where no client ever connected: " + client.lastFailure())));
     }
 
     /** Many systems serve only at their leader, so a server that refuses everything is no reason to fail. */
@@ -67,11 +69,21 @@ final class ServerAnswers {
         var noMore = serversWithout(
                 client -> never.contains(client.server()) || answeredFinalReads.contains(client.server()));
         String text = Stream.of(
-                        never.isEmpty() ? "" : String.join(", ", never) + " never answered ok",
+                        never.isEmpty() ? "" : String.join(", ", never) + " never answered ok" + lastFailureAt(never),
                         noMore.isEmpty() ? "" : String.join(", ", noMore) + " did not answer the final reads")
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
         return text.isEmpty() ? Optional.empty() : Optional.of(new Verdict.Valid("warning: " + text));
+    }
+
+    /** In parentheses; empty if no client of these servers was ever replaced. */
+    private String lastFailureAt(List<String> some) {
+        return clients.stream()
+                .filter(client ->
+                        some.contains(client.server()) && !client.lastFailure().isEmpty())
+                .findFirst()
+                .map(client -> " (" + client.server() + ": " + client.lastFailure() + ")")
+                .orElse("");
     }
 
     /** The servers of which no client has a property, in their order. */

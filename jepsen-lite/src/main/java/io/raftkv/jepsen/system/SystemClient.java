@@ -11,7 +11,8 @@ public interface SystemClient {
 
     /**
      * Performs a request such as {@code {type=write, key=3, value=4}}. Numbers are of the type {@link Long}. If this throws an
-     * exception or takes too long, the outcome is {@code info}, and the client is interrupted, closed and replaced.
+     * exception or takes too long, the outcome is {@code info}, and the client is interrupted, closed and replaced. An
+     * {@link Error}, such as a failed assertion, ends the test.
      *
      * @return a map whose {@code type} is {@code ok}, {@code fail} or {@code info}, with the fields of the workload's response
      */

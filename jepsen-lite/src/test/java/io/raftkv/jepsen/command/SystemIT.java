@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
@@ -322,6 +323,39 @@ class SystemIT {
         assertThatThrownBy(test::run)
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll("not linearizable", "index.html");
+    }
+
+    @Test
+    void aServerToWhichNoLambdaConnectsWasNotTested() throws IOException {
+        var test = SystemTest.of(system(CLIENT, ""))
+                .client(server -> {
+                    if (!server.name().equals("n1")) {
+                        throw new IllegalStateException("a bug of the connector");
+                    }
+                    return request -> ask(server.address("client"), request);
+                })
+                .nemesis("none")
+                .time(Duration.ofSeconds(2))
+                .report(directory.resolve("report"));
+
+        assertThatThrownBy(test::run).hasMessageContainingAll("nothing was tested at n2, n3", "a bug of the connector");
+    }
+
+    @Test
+    void aFailedAssertionInALambdaEndsTheTest() throws IOException {
+        var calls = new AtomicInteger();
+        var test = SystemTest.of(system(CLIENT, ""))
+                .client(server -> request -> {
+                    if (request.get("type").equals("write") && calls.incrementAndGet() == 1) {
+                        throw new AssertionError("a corrupt answer");
+                    }
+                    return ask(server.address("client"), request);
+                })
+                .nemesis("none")
+                .time(Duration.ofSeconds(2))
+                .report(directory.resolve("report"));
+
+        assertThatThrownBy(test::run).hasMessageContainingAll("the client of n", "a corrupt answer");
     }
 
     @Test

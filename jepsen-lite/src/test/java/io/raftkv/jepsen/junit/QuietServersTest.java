@@ -30,6 +30,7 @@ class QuietServersTest {
 
         assertThat(context.getLogger("io.raftkv.raft.node.RaftNode").isErrorEnabled())
                 .isFalse();
+        assertThat(context.getLogger(SystemTest.class).isWarnEnabled()).isTrue();
         assertThat(context.getLogger("com.example.MyTest").isInfoEnabled()).isTrue();
     }
 
