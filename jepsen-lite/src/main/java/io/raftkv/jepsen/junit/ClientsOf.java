@@ -31,14 +31,11 @@ public final class ClientsOf<R> {
      * after each was saved and loaded into a new object; the order in a {@code HashMap} does not count.
      *
      * @param type the class of your state, or of your state machine if that is no {@code InMemoryStateMachine}
-     * @param view the part of a loaded state that must be equal, by {@code equals}
+     * @param view the part of a state that must be equal, by {@code equals}, and that a snapshot must preserve
+     * @throws IllegalArgumentException if the state is of another class
      */
     public <S> ClientsOf<R> comparing(Class<S> type, Function<? super S, ?> view) {
-        return with(new Subject<>(
-                subject.stateMachines(),
-                state -> view.apply(type.cast(state)),
-                subject.isReplayed(),
-                subject.isRetried()));
+        return with(subject.comparing(type, view));
     }
 
     /** Judges only the answers. This is for a state machine that keeps its data somewhere else than on its server's disk. */

@@ -1,9 +1,14 @@
 package io.raftkv.jepsen.replay;
 
+import io.raftkv.jepsen.history.Event;
+import io.raftkv.jepsen.history.EventType;
+import io.raftkv.jepsen.history.History;
+import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.session.ClientSessions;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** What the clients of a run have sent, and the order in which the servers have applied it. */
 public final class AppliedCommands<R> {
@@ -30,8 +36,17 @@ public final class AppliedCommands<R> {
     private final Map<ByteBuffer, Command<R>> queries = new LinkedHashMap<>();
     private final NavigableMap<Long, LogEntry> log = new TreeMap<>();
 
+    /** The bytes of a command by its function, key and value; empty for a query, and if those do not determine them. */
+    private final Map<List<@Nullable Object>, Optional<ByteBuffer>> payloads = new HashMap<>();
+
     /** A client sends a command or a query. */
     public void sent(Command<R> command) {
+        payloads.merge(
+                Arrays.asList(command.function(), command.key(), command.value()),
+                command.isQuery()
+                        ? Optional.empty()
+                        : Optional.of(command.payload().duplicate()),
+                (earlier, later) -> earlier.equals(later) ? earlier : Optional.empty());
         if (!command.isQuery()) {
             commands.putIfAbsent(command.payload().duplicate(), command);
         } else if (queries.size() < MAX_QUERIES) {
@@ -70,6 +85,45 @@ public final class AppliedCommands<R> {
                         new LogEntry(
                                 entry.index(), entry.term(), entry.type(), entry.proposer(), entry.proposal(), payload),
                         commands.getOrDefault(payload, Command.of("command", Fields.hex(payload), payload))));
+    }
+
+    /**
+     * The history in which an operation with an unknown outcome has failed, if the log has its command no more often than
+     * clients got an answer to it. A checker would try each of them at every later point, and soon run out of time.
+     */
+    public History withKnownFailures(History history) {
+        var unanswered = new HashMap<ByteBuffer, Integer>();
+        inOrder().forEach(applied -> unanswered.merge(applied.entry().payload(), 1, Integer::sum));
+        for (Operation operation : history.operations()) {
+            Event end = operation.completion();
+            if (end != null && end.type() == EventType.OK) {
+                payloadOf(operation.invocation()).ifPresent(payload -> unanswered.merge(payload, -1, Integer::sum));
+            }
+        }
+        return new History(history.events().stream()
+                .map(event -> event.type() == EventType.INFO
+                                && !event.isNemesis()
+                                && payloadOf(event)
+                                        .filter(payload -> unanswered.getOrDefault(payload, 0) <= 0)
+                                        .isPresent()
+                        ? asFailure(event)
+                        : event)
+                .toList());
+    }
+
+    private Optional<ByteBuffer> payloadOf(Event event) {
+        return payloads.getOrDefault(Arrays.asList(event.function(), event.key(), event.value()), Optional.empty());
+    }
+
+    private static Event asFailure(Event event) {
+        return new Event(
+                event.timeNanos(),
+                event.process(),
+                EventType.FAIL,
+                event.function(),
+                event.key(),
+                event.value(),
+                event.error());
     }
 
     List<Command<R>> queries() {

@@ -24,15 +24,21 @@ public final class Causes {
      */
     static String withoutSnapshot(boolean isOfServer, int position, IntFunction<Object> states) {
         OutsideCalls calls = OutsideCalls.of(states.apply(0).getClass());
+        String order = order(position, states, states);
         String found = line("a clock: ", calls.clocks(), "; put the time into the command")
                 + line("random numbers: ", calls.randomNumbers(), "; put them or their seed into the command")
-                + order(position, states, states);
+                + order;
         if (isOfServer) {
             return line("the id of the server, on which the state must not depend") + found;
         }
-        return found.isEmpty()
-                ? line(
-                        "something other than state and command, such as a static field, a file, or the hash code of an object")
+        // A class that takes a RandomGenerator may only draw the commands of the test with it.
+        boolean isOpen = calls.clocks().isEmpty()
+                && order.isEmpty()
+                && calls.randomNumbers().stream().allMatch(call -> call.startsWith("RandomGenerator."));
+        return isOpen
+                ? found
+                        + line(
+                                "something other than state and command, such as a static field, a file, or the hash code of an object")
                 : found;
     }
 
@@ -95,7 +101,7 @@ public final class Causes {
         return items.isEmpty() ? "" : line(before + String.join(", ", items) + after);
     }
 
-    private static String line(String cause) {
+    static String line(String cause) {
         return "\n  likely cause: " + cause;
     }
 }

@@ -81,6 +81,7 @@ public final class Replay<R> {
                     return withoutSnapshot();
                 })
                 .or(this::withSnapshots)
+                .or(() -> RoundTrip.loss(subject, () -> after(first.size())).map(text -> invalid("snapshot", text)))
                 .or(() -> atTheEnd(members));
         if (mistake.isEmpty()) {
             SAME_A_SECOND_LATER.add(type);
@@ -129,7 +130,9 @@ public final class Replay<R> {
 
     private Optional<Verdict> withoutSnapshot() {
         return follow(subject.fresh(2), 0, first.size()).map(difference -> {
-            boolean isOfServer = follow(subject.fresh(1), 0, first.size()).isEmpty();
+            // A state that replicas share may be equal at one try and not at the next, so the difference must repeat.
+            boolean isOfServer = follow(subject.fresh(1), 0, first.size()).isEmpty()
+                    && follow(subject.fresh(2), 0, first.size()).isPresent();
             int end = difference.position();
             return invalid(
                     "not deterministic",
@@ -183,11 +186,12 @@ public final class Replay<R> {
         return ids.tailSet(ids.first(), false).stream()
                 .flatMap(id -> one
                         .differenceFrom(Saved.of(requireNonNull(members.get(id))), subject)
-                        .map(text -> invalid(
-                                "members",
-                                "S" + ids.first() + " and S" + id + " differ at the end: " + text
-                                        + "\n  a replay shows no difference, so look at what the state machine keeps through"
-                                        + " a crash, and at whether it depends on the size of a batch"))
+                        .map(
+                                text -> invalid(
+                                        "members",
+                                        "S" + ids.first() + " and S" + id + " differ at the end: " + text
+                                                + "\n  a replay shows no difference, so look at what the state machine keeps through"
+                                                + " a crash, at whether it depends on the size of a batch, and at whether a query changes it"))
                         .stream())
                 .findFirst();
     }

@@ -46,16 +46,7 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
         }
         Function<Object, ?> view = subject.view();
         if (view != null) {
-            Object own = view.apply(loaded(subject));
-            Object others = view.apply(other.loaded(subject));
-            if (Objects.deepEquals(own, others)) {
-                return Optional.empty();
-            }
-            if (!Objects.deepEquals(own, view.apply(loaded(subject)))) {
-                throw new Fields.IncomparableException(
-                        "the compared part differs between two loads of one snapshot, so it may lack equals");
-            }
-            return Optional.of(contrast("the state is", Fields.textOf(own), Fields.textOf(others)));
+            return differenceOfView(view, other.loaded(subject), subject);
         }
         var own = Fields.of(loaded(subject), Fields.Order.IGNORED);
         var others = Fields.of(other.loaded(subject), Fields.Order.IGNORED);
@@ -79,6 +70,20 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
                         others.getOrDefault(path, "null")));
     }
 
+    /** Says how the compared part of this snapshot differs from that of a state; empty if it does not. */
+    Optional<String> differenceOfView(Function<Object, ?> view, Object state, Subject<?> subject) {
+        Object own = view.apply(loaded(subject));
+        Object others = view.apply(state);
+        if (Objects.deepEquals(own, others)) {
+            return Optional.empty();
+        }
+        if (!Objects.deepEquals(own, view.apply(loaded(subject)))) {
+            throw new Fields.IncomparableException(
+                    "the compared part differs between two loads of one snapshot, so it may lack equals");
+        }
+        return Optional.of(contrast("the state is", Fields.textOf(own), Fields.textOf(others)));
+    }
+
     /** Equal for two snapshots that have the same items in another order. */
     private byte[] sortedBytes() {
         byte[] sorted = new byte[bytes.remaining()];
@@ -87,7 +92,7 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
         return sorted;
     }
 
-    private Object loaded(Subject<?> subject) {
+    Object loaded(Subject<?> subject) {
         return Subject.stateOf(installIn(subject.fresh(1)));
     }
 

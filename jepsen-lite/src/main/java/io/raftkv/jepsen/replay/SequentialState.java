@@ -11,9 +11,7 @@ import io.raftkv.jepsen.workload.Commands;
 import io.raftkv.raft.node.InMemoryStateMachine;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -167,13 +165,11 @@ public final class SequentialState<R> implements Commands<R>, Model<SequentialSt
         }
 
         private ByteBuffer saved(State<R> state) {
-            var bytes = new ByteArrayOutputStream();
             try {
-                state.save(new DataOutputStream(bytes));
+                return ByteBuffer.wrap(RoundTrip.bytesOf(state));
             } catch (IOException | RuntimeException e) {
                 throw new UncopyableException("save", e);
             }
-            return ByteBuffer.wrap(bytes.toByteArray());
         }
 
         @Override

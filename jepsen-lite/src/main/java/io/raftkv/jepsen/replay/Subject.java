@@ -25,6 +25,20 @@ public record Subject<R>(
         this(stateMachines, null, true, false);
     }
 
+    /**
+     * The same with a view of the state.
+     *
+     * @throws IllegalArgumentException if the state is not of this type
+     */
+    public <S> Subject<R> comparing(Class<S> type, Function<? super S, ?> part) {
+        Object state = stateOf(fresh(1));
+        if (!type.isInstance(state)) {
+            throw new IllegalArgumentException("comparing names " + type.getName() + ", but the state is a "
+                    + state.getClass().getName());
+        }
+        return new Subject<>(stateMachines, any -> part.apply(type.cast(any)), isReplayed, isRetried);
+    }
+
     /** A state machine that has never run, on a disk of its own. */
     StateMachine<R> fresh(long server) {
         return stateMachines.of(server, new SimulatedDisk("disk of a replay", new SplittableRandom(server)));

@@ -3,11 +3,13 @@ package io.raftkv.jepsen.sim;
 import static java.util.Objects.requireNonNull;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.replay.Answers;
 import io.raftkv.jepsen.replay.AppliedCommands;
 import io.raftkv.jepsen.replay.Causes;
 import io.raftkv.jepsen.replay.Replay;
 import io.raftkv.jepsen.replay.Subject;
+import io.raftkv.jepsen.run.Accidents;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Command;
 import io.raftkv.raft.core.LogEntry;
@@ -114,10 +116,28 @@ final class OwnServers<R> implements Servers<Command<R>> {
         StateMachine<R> machine = requireNonNull(machines.get(server));
         if (command.isQuery()) {
             Object state = Answers.queryable(Subject.stateOf(machine));
-            return Refusals.told(cluster.node(server).query(() -> new Answer(Answers.ofQuery(command, state))));
+            return Refusals.told(cluster.node(server).query(() -> answerTo(command, state)));
         }
         return Refusals.told(propose(server, machine, command.payload().duplicate()))
                 .thenApply(result -> new Answer(Answers.of(command, result)));
+    }
+
+    private Answer answerTo(Command<R> query, Object state) {
+        try {
+            return new Answer(Answers.ofQuery(query, state));
+        } catch (RuntimeException e) {
+            if (!Accidents.include(e.getClass().getName())) {
+                throw e; // a refusal, such as that of a key which does not exist yet
+            }
+            var mistake = new IllegalStateException(
+                    "the query '" + Answers.nameOf(query) + "' threw " + Causes.of(e)
+                            + "\n  let it return an answer that says what is wrong",
+                    e);
+            simulation.schedule(0, () -> {
+                throw mistake; // ends the run, where it would otherwise be only an unknown outcome
+            });
+            throw mistake;
+        }
     }
 
     @SuppressWarnings("unchecked") // the results of ClientSessions are bytes
@@ -194,6 +214,11 @@ final class OwnServers<R> implements Servers<Command<R>> {
     @Override
     public String stateOf(long server) {
         return "up to entry " + cluster.node(server).status().appliedIndex();
+    }
+
+    @Override
+    public History withKnownFailures(History history) {
+        return commands.withKnownFailures(history);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.sim;
 
 import io.raftkv.jepsen.checker.Verdict;
+import io.raftkv.jepsen.history.History;
 import io.raftkv.jepsen.run.KeyspaceTally;
 import io.raftkv.jepsen.workload.Attempt.Answer;
 import io.raftkv.jepsen.workload.Invocation;
@@ -98,6 +99,11 @@ interface Servers<A extends Invocation> {
         return differentRecord(members)
                 .<Verdict>map(record -> new Verdict.Invalid("the members' stores differ: " + record))
                 .orElse(new Verdict.Valid(states));
+    }
+
+    /** The history for the checker, in which operations have failed that no server can have performed. */
+    default History withKnownFailures(History history) {
+        return history;
     }
 
     /** Says how the states of servers differ; empty if that cannot be said. */

@@ -452,7 +452,7 @@ public final class SimulatedRun<A extends Invocation> {
     /** The verdict of the checker on the history. */
     public Finding checked() {
         try {
-            return Examination.checked(behaviour, history());
+            return Examination.checked(behaviour, servers.withKnownFailures(history()));
         } catch (IllegalStateException e) {
             if (e.getCause() instanceof SequentialState.UncopyableException cause) {
                 return new Finding(

@@ -24,6 +24,18 @@ public record Command<R>(
         boolean isQuery)
         implements Invocation {
 
+    /**
+     * Checks the payload.
+     *
+     * @throws IllegalArgumentException if its position is at its end, as after a last {@code put} without {@code flip()}
+     */
+    public Command {
+        if (payload.position() > 0 && !payload.hasRemaining()) {
+            throw new IllegalArgumentException("the command '" + function
+                    + "' has no bytes, because the position of its buffer is at the end; call flip() after filling it");
+        }
+    }
+
     /** A command that is proposed. */
     public Command(
             String function,

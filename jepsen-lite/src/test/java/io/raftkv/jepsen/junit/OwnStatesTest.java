@@ -25,6 +25,12 @@ class OwnStatesTest {
             dated                  | same state: two replicas          | the field 'savedAt' is
             hidden                 | unknown: same state               | the field 'loaded' cannot be compared
             exception              | state machine: apply of 'visit 30 | ArithmeticException: / by zero at io.raftkv.jepsen.junit.StateExamples$Throwing.visit
+            shortLoad              | same state: load reads only       | likely cause: a field that save writes and load does not read
+            unsavedPart            | same state: the compared part     | likely cause: a field missing in the snapshot: 'total'
+            partOfAnotherClass     | comparing names java.lang.String  | the state is a io.raftkv.jepsen.junit.StateExamples$Visits
+            throwingQuery          | the query 'read                   | NullPointerException
+            records                | 'visit Page[number=0]'            | index.html
+            unflipped              | 'visit' has no bytes              | flip()
             retriedWithoutSessions | not linearizable                  | violation: linearizable
             """)
     void typicalMistakeIsFoundAndNamed(String method, String finding, String cause) {
@@ -46,7 +52,15 @@ class OwnStatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"otherBytes", "clearedCache", "datedWithOwnEquality", "nullInASession"})
+    @ValueSource(
+            strings = {
+                "otherBytes",
+                "clearedCache",
+                "datedWithOwnEquality",
+                "nullInASession",
+                "unreadTrailer",
+                "manyUnknownOutcomes"
+            })
     void correctStateIsNotAccused(String method) {
         Told told = Told.of(StateExamples.class, method, Map.of());
 

@@ -270,6 +270,80 @@ class StateExamples {
         }
     }
 
+    /** Saves when it was last changed, and does not load it. So loaded states are equal, although replicas differ. */
+    static class ShortLoad extends Visits {
+        private long changedAt;
+
+        @Override
+        Object visit(long page) {
+            changedAt = System.nanoTime();
+            return super.visit(page);
+        }
+
+        @Override
+        public void save(DataOutput out) throws IOException {
+            super.save(out);
+            out.writeLong(changedAt);
+        }
+    }
+
+    /** Saves when it was saved, for whoever examines the file. */
+    static class WithTrailer extends Visits {
+        @Override
+        public void save(DataOutput out) throws IOException {
+            super.save(out);
+            out.writeLong(System.nanoTime());
+        }
+    }
+
+    /** Has a field that is neither saved nor part of any answer. */
+    static class Audited extends Visits {
+        long total;
+
+        @Override
+        Object visit(long page) {
+            total++;
+            return super.visit(page);
+        }
+    }
+
+    record Page(long number) {}
+
+    static class LotteryOfRecords extends Lottery {
+        @Override
+        Object visit(long page) {
+            return new Page((Long) super.visit(page));
+        }
+    }
+
+    static class ThrowingQuery extends Visits {
+        @Override
+        public Object query(ByteBuffer question) {
+            return visits.get(question.getLong()) + 0;
+        }
+    }
+
+    /** The result of an addition depends on all earlier ones, so each unknown outcome doubles the possible states. */
+    static final class Total implements InMemoryStateMachine.State<Object> {
+        private long total;
+
+        @Override
+        public Object apply(ByteBuffer command) {
+            total += command.getLong();
+            return total;
+        }
+
+        @Override
+        public void save(DataOutput out) throws IOException {
+            out.writeLong(total);
+        }
+
+        @Override
+        public void load(DataInput in) throws IOException {
+            total = in.readLong();
+        }
+    }
+
     static final class Silent implements InMemoryStateMachine.State<ByteBuffer> {
         @Override
         public ByteBuffer apply(ByteBuffer command) {
@@ -420,5 +494,55 @@ class StateExamples {
     @ClusterTest(seeds = 1, shrinkSeconds = 0)
     void partWithoutEquals(SimulatedTest test) {
         run(test, test.clientsOfState(Dated::new).comparing(Dated.class, state -> new Visitor(state.visits.size())));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void shortLoad(SimulatedTest test) {
+        run(test, test.clientsOfState(ShortLoad::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void unreadTrailer(SimulatedTest test) {
+        run(test, test.clientsOfState(WithTrailer::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void unsavedPart(SimulatedTest test) {
+        run(test, test.clientsOfState(Audited::new).comparing(Audited.class, state -> state.total));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void partOfAnotherClass(SimulatedTest test) {
+        run(test, test.clientsOfState(Visits::new).comparing(String.class, String::length));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void throwingQuery(SimulatedTest test) {
+        run(test, test.clientsOfState(ThrowingQuery::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void records(SimulatedTest test) {
+        test.clientsOfState(LotteryOfRecords::new)
+                .runAgainstItself(random -> Command.of("visit", new Page(0), ByteBuffer.allocate(Long.BYTES)));
+        test.runFor(Duration.ofSeconds(3));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void unflipped(SimulatedTest test) {
+        test.clientsOfState(Silent::new)
+                .runAgainstItself(random ->
+                        Command.of("visit", 1, ByteBuffer.allocate(Long.BYTES).putLong(1)));
+        test.runFor(Duration.ofSeconds(3));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void manyUnknownOutcomes(SimulatedTest test) {
+        test.clientsOfState(Total::new).runAgainstItself(random -> {
+            long amount = random.nextInt(99);
+            return Command.of("add", amount, ByteBuffer.allocate(Long.BYTES).putLong(0, amount));
+        });
+        test.nemesis().inject("partition-one+power-loss");
+        test.runFor(Duration.ofSeconds(20));
     }
 }

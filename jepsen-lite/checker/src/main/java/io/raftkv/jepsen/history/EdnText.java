@@ -11,7 +11,7 @@ final class EdnText {
 
     private EdnText() {}
 
-    /** Appends a value; text becomes a string, never a keyword. */
+    /** Appends a value; text becomes a string, never a keyword, and so does an object that is no plain data. */
     static void write(@Nullable Object value, StringBuilder to) {
         switch (value) {
             case null -> to.append("nil");
@@ -36,12 +36,10 @@ final class EdnText {
                 to.append('}');
             }
             case Boolean truth -> to.append(truth);
-            case Long number -> to.append(number);
             case BigInteger number -> to.append(number).append('N');
             case BigDecimal number -> to.append(number).append('M');
-            default ->
-                throw new IllegalArgumentException(
-                        "a history holds no " + value.getClass().getName());
+            case Number number -> to.append(number);
+            default -> writeString(value.toString(), to);
         }
     }
 

@@ -46,7 +46,7 @@ public final class PlainJson {
         }
     }
 
-    /** Writes a value on one line. Equal values give equal texts. */
+    /** Writes a value on one line. Equal values give equal texts. An object that is no plain data is written as its text. */
     public static String write(@Nullable Object value) {
         var text = new StringWriter();
         try (var json = new JsonWriter(text)) {
@@ -130,9 +130,7 @@ public final class PlainJson {
                 }
                 json.endObject();
             }
-            default ->
-                throw new IllegalArgumentException(
-                        "a history holds no " + value.getClass().getName());
+            default -> json.value(value.toString());
         }
     }
 }
