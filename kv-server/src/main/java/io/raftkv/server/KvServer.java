@@ -71,7 +71,7 @@ public final class KvServer implements AutoCloseable {
         this.identity = identity;
         this.first = first;
         this.further = further;
-        this.failure = either(first.replica().node().failure(), further.failure());
+        this.failure = either(first.failure(), further.failure());
     }
 
     /**

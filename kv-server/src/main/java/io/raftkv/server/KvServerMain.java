@@ -1,5 +1,6 @@
 package io.raftkv.server;
 
+import io.raftkv.raft.node.RaftNode;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
@@ -76,6 +77,10 @@ public final class KvServerMain {
         server = started;
         systemd.serve(started::ping);
         var unused = started.failure().exceptionally(failure -> {
+            // The cause may have been logged before the line that says that the server has started, or not at all.
+            LOG.error(
+                    "server stops because it has failed cause={}",
+                    RaftNode.causeOf(failure).getMessage());
             // On another thread, because closing the server waits for the thread that failed.
             new Thread(() -> exit(FAILED), "exit").start();
             return null;

@@ -76,6 +76,11 @@ final class ServerLog {
                     "found a member with an older copy of its data",
                     "stop that member, and start it with --rebuild-from-peers"),
             new Rule(
+                    Problem.DATA_LOST,
+                    "cause=asked to delete entries from \\d+, but they are committed",
+                    "has acknowledged writes that the leader lacks, so another member has lost data",
+                    "do not rebuild this member before you have saved its data with 'kvutl recover --save'"),
+            new Rule(
                     Problem.KEYSPACE_DEGRADED,
                     "^(a replica cannot run|giving up a damaged replica)(?!.*(No space left|OutOfMemoryError))",
                     "lost a replica of a keyspace",
@@ -137,7 +142,7 @@ final class ServerLog {
                     "start the member that differs with --rebuild-from-peers"),
             new Rule(
                     Problem.SERVER_FAILED,
-                    "^node failed and no longer answers|^this member was removed|^server could not start",
+                    "^node failed and no longer answers|^server stops because|^this member was removed|^server could not start",
                     "stopped",
                     "read the lines around it"),
             new Rule(

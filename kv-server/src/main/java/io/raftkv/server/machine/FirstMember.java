@@ -42,6 +42,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -67,6 +68,7 @@ public final class FirstMember {
     private final ServerConfig config;
     private final ClusterIdentity identity;
     private final Lifecycle parts;
+    private final CompletableFuture<Void> damage = new CompletableFuture<>();
     private final Disk disk;
     private final Replica replica;
     private final LeaderTransfer leaderTransfer;
@@ -99,6 +101,7 @@ public final class FirstMember {
     private Replica openReplica(Executor readers, Bootstrap bootstrap, WaitingPorts waitingPorts) {
         var settings = ReplicaSettings.ofFirst(config, identity);
         var rocks = parts.add(RocksStore.open(config.dataDir().resolve("store")));
+        rocks.watchForDamage(damage::completeExceptionally);
         var store = new MvccStore(rocks, settings.store());
         parts.add(store.compaction());
 
@@ -220,6 +223,11 @@ public final class FirstMember {
 
     LeaderTransfer leaderTransfer() {
         return leaderTransfer;
+    }
+
+    /** Completes exceptionally if the node has failed, or any read has found the store damaged. The process should then end. */
+    public CompletionStage<Void> failure() {
+        return replica.node().failure().runAfterEither(damage, () -> {});
     }
 
     /** Completes when this machine learns that it was removed from the cluster. */

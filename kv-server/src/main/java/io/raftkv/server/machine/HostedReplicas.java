@@ -122,9 +122,14 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                     "the storage of the keyspaces is damaged, and was moved aside; the cluster replaces its replicas. If kvctl"
                             + " keyspace list shows one without a majority, use kvutl recover --save on that directory to={} cause={}",
                     aside,
-                    String.valueOf(e.getMessage()).replaceFirst("(\\. Rebuild |; stop this server).*", ""));
+                    withoutAdvice(e));
             return List.of();
         }
+    }
+
+    /** The advice to rebuild the member is for damage of the first keyspace. */
+    private static String withoutAdvice(StorageException damage) {
+        return String.valueOf(damage.getMessage()).replaceFirst("(\\. Rebuild |; stop this server).*", "");
     }
 
     /** The database of all stores. Any thread may call it. */
@@ -153,6 +158,9 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                         machine.identity().clusterId(), machine.identity().memberId())
                 .withElectionTimeout(machine.config().timers().electionTimeout());
         var rocks = parts.add(SharedRocks.open(directory.resolve("store")));
+        rocks.watchForDamage(damage -> fail(new StorageException(
+                withoutAdvice(damage) + ". The next start moves it aside, and the cluster replaces its replicas",
+                damage)));
         var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
         var unused = host.failure().whenComplete((none, cause) -> fail(cause));
         var checks = parts.add(new SharedScheduler(environment));

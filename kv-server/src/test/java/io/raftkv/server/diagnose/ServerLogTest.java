@@ -33,6 +33,17 @@ class ServerLogTest {
     }
 
     @Test
+    void aFailureDuringTheStartIsReportedAlthoughTheStartIsLoggedAfterIt() {
+        var cause = "cause=asked to delete entries from 6, but they are committed up to 10";
+
+        assertThat(problems(
+                        line("ERROR", "node failed and no longer answers requests " + cause),
+                        STARTED,
+                        line("ERROR", "server stops because it has failed " + cause)))
+                .containsExactly(Problem.DATA_LOST);
+    }
+
+    @Test
     void aProblemWhoseEndIsLoggedIsNotReported() {
         var lost = line("WARN", "cannot reach peer, will keep trying peer=%s lane=CONSENSUS");
 

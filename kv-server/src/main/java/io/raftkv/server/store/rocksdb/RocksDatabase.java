@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -45,6 +46,7 @@ final class RocksDatabase {
     private final UseCount users = new UseCount();
 
     private Runnable afterwards = () -> {};
+    private volatile Consumer<DamagedStoreException> onDamage = damage -> {};
 
     /** Whether merges may have to wait for disk space, according to the last check. */
     private boolean roomIsScarce;
@@ -275,7 +277,29 @@ final class RocksDatabase {
     }
 
     StorageException failed(String what, RocksDBException e) {
-        return failed(directory, what, e);
+        var failure = failed(directory, what, e);
+        if (failure instanceof DamagedStoreException damage) {
+            onDamage.accept(damage);
+        }
+        return failure;
+    }
+
+    /** Sets the listener for damage that any call finds. It runs on the thread of that call. */
+    void onDamage(Consumer<DamagedStoreException> listener) {
+        onDamage = listener;
+    }
+
+    /**
+     * Reads all table files.
+     *
+     * @throws DamagedStoreException if a checksum is wrong
+     */
+    void verifyChecksums() {
+        try {
+            db.verifyChecksum();
+        } catch (RocksDBException e) {
+            throw failed("read", e);
+        }
     }
 
     /** RocksDB requires a column family named default; the smallest space uses it. */

@@ -7,6 +7,7 @@ import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.NioDisk;
 import io.raftkv.raft.storage.SnapshotInbox;
 import io.raftkv.raft.storage.StorageException;
+import io.raftkv.server.store.DamagedStoreException;
 import io.raftkv.server.store.OrderedStore;
 import io.raftkv.server.store.ReadView;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.function.ToLongFunction;
 public final class RocksStore extends RegionStore {
     private final SnapshotInbox inbox;
     private Runnable afterClosing = () -> {};
+    private volatile Consumer<DamagedStoreException> onDamage = damage -> {};
 
     private RocksStore(StoreDirectory directory, SnapshotInbox inbox, RocksDatabase database) {
         super(directory, new LiveRegion(Region.whole(database), "the store in " + directory.describe()));
@@ -75,6 +77,17 @@ public final class RocksStore extends RegionStore {
         return store;
     }
 
+    /**
+     * Tells a listener of each wrong checksum that any call finds, on the thread of that call. If that has happened in an earlier
+     * run, first reads all files. Must be called before a snapshot is installed.
+     *
+     * @throws DamagedStoreException if they are still damaged
+     */
+    public void watchForDamage(Consumer<DamagedStoreException> listener) {
+        onDamage = listener;
+        DamageMark.watch(live(), listener);
+    }
+
     /** Flushes, unless the disk is so full that the small files might not be merged. */
     public void flushIfThereIsRoom() {
         live.run(region -> {
@@ -106,6 +119,8 @@ public final class RocksStore extends RegionStore {
             throw e;
         }
         var former = live.peek();
+        former.database().onDamage(damage -> {});
+        DamageMark.watch(next, onDamage);
         live.replace(Region.whole(next));
         release(former, () -> StoreDirectory.deleteUnused(former.database().directory()));
         inbox.discard();

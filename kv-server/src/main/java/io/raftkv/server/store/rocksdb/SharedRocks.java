@@ -203,6 +203,11 @@ public final class SharedRocks implements AutoCloseable {
         return directory.temporaryPath(bytes);
     }
 
+    /** As {@link RocksStore#watchForDamage}. A file can have the data of many stores, so its damage concerns all of them. */
+    public void watchForDamage(Consumer<DamagedStoreException> listener) {
+        DamageMark.watch(database, listener);
+    }
+
     /** Whether a flush or a merge has failed. No store can be written then. */
     public boolean hasFailed() {
         return records.call(entered -> database.sum("rocksdb.background-errors") > 0);

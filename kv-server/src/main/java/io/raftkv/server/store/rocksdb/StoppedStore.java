@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksDBException;
 
 /** Reads the store of a server that is not running. Changes nothing, and needs no right to write. */
 public final class StoppedStore {
@@ -29,10 +28,8 @@ public final class StoppedStore {
         var current = CurrentFile.parse(Files.readString(file, StandardCharsets.ISO_8859_1), root.toString());
         var database = RocksDatabase.openReadOnly(root.resolve(Long.toString(current.number())));
         try (var view = database.view()) {
-            database.db().verifyChecksum();
+            database.verifyChecksums();
             return reader.apply(view);
-        } catch (RocksDBException e) {
-            throw database.failed("read", e);
         } finally {
             database.release();
         }

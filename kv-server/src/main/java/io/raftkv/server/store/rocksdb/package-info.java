@@ -10,6 +10,7 @@
  * <tr><td>{@code LOCK}</td><td>empty; locked while a server runs</td></tr>
  * <tr><td>{@code CURRENT}</td><td>names the directory with the current state; text with a checksum</td></tr>
  * <tr><td>{@code 1/}, {@code 2/}, ...</td><td>RocksDB directories; usually only the current one</td></tr>
+ * <tr><td>{@code 1/DAMAGE-SUSPECTED}</td><td>empty; makes the next start verify all checksums</td></tr>
  * <tr><td>{@code checkpoint-<id>/}</td><td>a snapshot that is being sent: links to the current tables</td></tr>
  * <tr><td>{@code temporary-<id>}</td><td>part of a sort that does not fit into memory</td></tr>
  * <tr><td>{@code inbox/}</td><td>a snapshot that is being received or waits for installation</td></tr>
