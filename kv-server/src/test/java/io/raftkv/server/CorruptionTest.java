@@ -8,16 +8,20 @@ import io.raftkv.client.Alarm;
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
+import io.raftkv.client.ctl.KvctlRun;
 import io.raftkv.server.config.ClusterStart;
 import io.raftkv.server.config.Retention;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.store.Space;
 import io.raftkv.server.store.rocksdb.RocksStore;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +36,7 @@ class CorruptionTest {
 
     @Test
     @Timeout(120)
-    void memberWithDamagedDataIsFoundAndCanBeRebuilt() {
+    void memberWithDamagedDataIsFoundAndCanBeRebuilt() throws IOException {
         var places = Stream.of("n1", "n2", "n3").map(TestServers::place).toList();
         var damaged = places.getLast();
         try (var servers = new TestServers(directory);
@@ -56,6 +60,10 @@ class CorruptionTest {
                     .until(() -> client.alarmList().alarms().equals(List.of(new Alarm(id, Alarm.Type.CORRUPT))));
             assertThatThrownBy(() -> client.put("k", "new")).hasMessageContaining("etcdserver: corrupt cluster");
             assertThat(client.get("k").first()).isNotNull();
+            await("a refused backup")
+                    .untilAsserted(() -> assertThat(save(damaged).err()).contains("alarm CORRUPT"));
+            assertThat(directory.resolve("backup.db")).doesNotExist();
+            assertThat(save(damaged, places.getFirst()).code()).isZero();
 
             servers.stop(damaged);
             servers.set(upkeep(Duration.ZERO, true));
@@ -65,6 +73,15 @@ class CorruptionTest {
             putAgain(client);
             assertThat(client.alarmList().alarms()).isEmpty();
         }
+    }
+
+    /** Deletes an earlier backup, which a member may have sent before it knew of the alarm. */
+    private KvctlRun save(TestServers.Place... places) throws IOException {
+        Path file = directory.resolve("backup.db");
+        Files.deleteIfExists(file);
+        String endpoints =
+                Stream.of(places).map(place -> place.endpoint().toString()).collect(Collectors.joining(","));
+        return KvctlRun.of(List.of("--endpoints=" + endpoints, "snapshot", "save", file.toString()));
     }
 
     /** A check that began before the repair may still raise the alarm once more. */

@@ -20,7 +20,13 @@ import java.util.concurrent.CompletionException;
 record BackupEndpoints(List<Answer> answering, List<Endpoint> requiringUsers) {
     private static final String NO_USER = "etcdserver: user name is empty";
 
-    record Answer(Endpoint endpoint, MemberStatus status) {}
+    record Answer(Endpoint endpoint, MemberStatus status) {
+        /** Whether the cluster has found that this member's data differs. */
+        boolean isCorrupt() {
+            String alarm = "memberID:" + Long.toUnsignedString(status.header().memberId()) + " alarm:CORRUPT";
+            return status.errors().stream().anyMatch(error -> error.strip().equals(alarm));
+        }
+    }
 
     /** Asks all at once. If only some answer, warns of the others. */
     static BackupEndpoints ask(KvClient client, PrintWriter errors) {

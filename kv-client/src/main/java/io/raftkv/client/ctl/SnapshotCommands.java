@@ -75,7 +75,9 @@ final class SnapshotCommands extends Subcommand {
             if (isOfAll) {
                 return new ClusterBackup(kvctl(), client, origins, err()).saveAs(file) ? 0 : 1;
             }
-            saveOne(client, asked.answering(), file);
+            var sound =
+                    asked.answering().stream().filter(each -> !each.isCorrupt()).toList();
+            saveOne(client, sound.isEmpty() ? asked.answering() : sound, file);
             return 0;
         } catch (IOException e) {
             err().println("kvctl snapshot save: cannot write " + file + ": " + reason(e));

@@ -180,6 +180,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                     if (ofUsers != this) {
                         ofUsers.requireRootByLatestUsers(caller);
                     }
+                    requireSoundData();
                     var whole = currency == SnapshotSender.Currency.STALE ? wholeLog() : null;
                     try {
                         if (whole != null && ofUsers == this) {
@@ -198,6 +199,14 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         throw refused;
                     }
                 });
+    }
+
+    /** A backup of wrong data would replace a good one. */
+    private void requireSoundData() throws IOException {
+        if (store.alarms().has(node.status().self(), AlarmType.CORRUPT)) {
+            throw new IOException("this member has the alarm CORRUPT, because its data differs from that of the others;"
+                    + " save the snapshot of another member");
+        }
     }
 
     /** Checks a caller against the users at the end of this member's log, or against those that its leader confirms. */

@@ -113,8 +113,8 @@ public final class CorruptionCheck implements LoopBody {
         }
         for (long member : result.damaged()) {
             LOG.error(
-                    "the data of a member differs from that of the others, the cluster refuses all writes: rebuild the"
-                            + " member with --rebuild-from-peers, then clear the alarm member={}",
+                    "the data of a member differs from that of the others, the cluster refuses all writes: replace it"
+                            + " as 'kvctl diagnose' says, then clear the alarm member={}",
                     member == UNKNOWN_MEMBER ? "unknown" : Long.toHexString(member));
             if (!store.alarms().has(member, AlarmType.CORRUPT)) {
                 var unused = alarms.raise(member, AlarmType.CORRUPT).whenComplete(CorruptionCheck::logFailure);

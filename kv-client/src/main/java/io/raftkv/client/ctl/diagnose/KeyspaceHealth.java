@@ -93,7 +93,8 @@ record KeyspaceHealth(ClusterFacts facts, Consumer<Finding> findings) {
                         name,
                         "refuses writes because of the alarm " + alarm.label("alarm"),
                         kvctl
-                                + " alarm list' names the replica that differs; replace it with 'kvctl keyspace move', then run "
+                                + " alarm list' names the replica that differs; replace it with 'kvctl keyspace move' or, if all machines have a replica,"
+                                + " start its server with --rebuild-from-peers. Then run "
                                 + kvctl + " alarm disarm'");
             }
         }

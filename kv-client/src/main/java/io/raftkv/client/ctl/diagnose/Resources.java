@@ -89,6 +89,10 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
                 + " endpoint status -w json' shows the revision";
     }
 
+    private boolean isGone(long id) {
+        return id != 0 && !facts.members().isEmpty() && facts.members().stream().noneMatch(member -> member.id() == id);
+    }
+
     /** All members report all alarms, and equal findings are merged. */
     private void alarm(long member, String type) {
         var name = member == 0 ? "a member" : facts.name(member);
@@ -105,8 +109,10 @@ record Resources(ClusterFacts facts, Consumer<Finding> findings) {
                         Problem.ALARM,
                         "the alarm CORRUPT is active and the cluster refuses writes, because the data of " + name
                                 + " differs from that of the others",
-                        "start that member with --rebuild-from-peers=" + (member == 0 ? "ID" : Long.toHexString(member))
-                                + ", then " + disarm);
+                        isGone(member)
+                                ? "that member has left the cluster, so " + disarm
+                                : "start that member with --rebuild-from-peers="
+                                        + (member == 0 ? "ID" : Long.toHexString(member)) + ", then " + disarm);
             default ->
                 report(Problem.ALARM, "the alarm " + type + " is active for " + name, "read its log, then " + disarm);
         }
