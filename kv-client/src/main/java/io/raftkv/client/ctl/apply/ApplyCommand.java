@@ -44,6 +44,7 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration MAX_DRAIN = Duration.ofMinutes(30);
 
     private final Supplier<List<Endpoint>> endpoints;
     private final Connector connector;
@@ -66,7 +67,8 @@ public final class ApplyCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "TIME",
             defaultValue = "2m",
-            description = "How long to wait in all, for the cluster and for new members to catch up. Default: 2m")
+            description =
+                    "How long to wait in all, for the cluster and for new members to catch up. Default: 2m, and 30m for each drain")
     private Duration wait = Duration.ZERO;
 
     @Option(names = "--watch", description = "Keep running: read the file and correct the cluster again and again.")
@@ -104,22 +106,26 @@ public final class ApplyCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--watch needs a file, and excludes --dry-run");
         }
         Declaration declared = read();
-        try (var cluster = new ManagedCluster(endpoints.get(), connector)) {
+        var patience = patience(wait);
+        boolean isLimited = !watch && spec.commandLine().getParseResult().hasMatchedOption("--wait");
+        var draining = new ManagedCluster.Draining(() -> isLimited ? patience : patience(MAX_DRAIN), this::print);
+        try (var cluster = new ManagedCluster(endpoints.get(), connector, draining)) {
             if (isDiff || dryRun) {
                 var plan = cluster.plan(declared);
                 plan.forEach(step -> print(step.text()));
                 return isDiff && !plan.isEmpty() ? 1 : 0;
             }
-            return watch ? watch(cluster, declared) : apply(cluster, declared);
+            return watch ? watch(cluster, declared) : apply(cluster, declared, patience);
         } catch (UnfitFileException unfit) {
             complain(String.valueOf(unfit.getMessage()));
             return 1;
         }
     }
 
-    private int apply(ManagedCluster cluster, Declaration declared) throws InterruptedException {
+    private int apply(ManagedCluster cluster, Declaration declared, Reconciler.Patience patience)
+            throws InterruptedException {
         var run = new Reconciler(() -> cluster.plan(declared), this::print);
-        var left = run.run(patience(wait));
+        var left = run.run(patience);
         left.forEach(line -> complain("not as declared: " + line));
         if (left.isEmpty()) {
             int changes = run.changes();

@@ -8,12 +8,12 @@ import io.raftkv.client.KvException;
 import io.raftkv.client.Member;
 import io.raftkv.client.MemberStatus;
 import io.raftkv.client.RequestRefusedException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,21 +28,29 @@ import org.jspecify.annotations.Nullable;
 final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
 
     private static final String WRONG_PASSWORD = "authentication failed";
-    private static final Duration MAX_DRAIN = Duration.ofMinutes(30);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
 
     /** What a member says about itself. */
     record State(Member member, Endpoint endpoint, MemberStatus status) {}
 
+    /**
+     * How a removal waits for the replicas on its machine.
+     *
+     * @param patience begins a wait
+     * @param progress receives the reason for waiting whenever it changes
+     */
+    record Draining(Supplier<Reconciler.Patience> patience, Consumer<String> progress) {}
+
     private final ApplyCommand.Connector connector;
     private final List<Endpoint> given;
+    private final Draining draining;
     private KvClient client;
     private List<Endpoint> endpoints;
 
     /** Null for the user of the command line, or none. */
     private @Nullable Credentials login;
 
-    ManagedCluster(List<Endpoint> endpoints, ApplyCommand.Connector connector) {
+    ManagedCluster(List<Endpoint> endpoints, ApplyCommand.Connector connector, Draining draining) {
+        this.draining = draining;
         this.connector = connector;
         this.given = endpoints;
         this.endpoints = endpoints;
@@ -176,27 +184,42 @@ final class ManagedCluster implements MemberPlan.Members, AutoCloseable {
 
     /** Waits while replicas can leave the machine. If others remain, the cluster refuses the removal, and says why. */
     private void drain(long id) {
-        if (!hasMovableReplicas(id)) {
+        var left = movableKeyspaces(id);
+        if (left.isEmpty()) {
             return;
         }
         client.keyspaces().drainToShrink(Long.toHexString(id));
-        long deadline = System.nanoTime() + MAX_DRAIN.toNanos();
-        while (hasMovableReplicas(id)
-                && System.nanoTime() - deadline < 0
-                && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+        var patience = draining.patience().get();
+        var told = List.<String>of();
+        try {
+            while (!left.isEmpty()) {
+                if (!left.equals(told)) {
+                    draining.progress()
+                            .accept("wait for the replicas of " + String.join(", ", left) + " to leave member "
+                                    + Long.toHexString(id) + "; 'kvctl keyspace status' shows how far they are");
+                    told = left;
+                }
+                if (!patience.pause()) {
+                    return;
+                }
+                left = movableKeyspaces(id);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    private boolean hasMovableReplicas(long id) {
+    /** The names of those that have a majority, and a replica on this machine. */
+    private List<String> movableKeyspaces(long id) {
         try {
             return client.keyspaces().status().keyspaces().stream()
                     .filter(keyspace -> keyspace.condition() != KeyspaceList.Condition.NO_MAJORITY)
-                    .flatMap(keyspace -> keyspace.replicas().stream())
-                    .anyMatch(replica -> replica.machineId() == id);
+                    .filter(keyspace -> keyspace.replicas().stream().anyMatch(replica -> replica.machineId() == id))
+                    .map(KeyspaceList.Keyspace::name)
+                    .toList();
         } catch (RequestRefusedException refused) {
             if (refused.code().equals("UNIMPLEMENTED")) { // an etcd
-                return false;
+                return List.of();
             }
             throw refused;
         }
