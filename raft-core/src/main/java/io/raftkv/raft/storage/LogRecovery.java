@@ -223,7 +223,7 @@ final class LogRecovery {
         }
         tail.requireNeverFsynced(lastIndex + 1);
         LOG.info(
-                "discarded the incomplete last write of the log; it was never acknowledged where=\"{}\" offset={}"
+                "discarded the incomplete end of the log, as is usual after a crash where=\"{}\" offset={}"
                         + " bytes={} lastIndex={}",
                 segment.where(),
                 segment.end(),

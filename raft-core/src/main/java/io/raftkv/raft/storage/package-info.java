@@ -128,8 +128,9 @@
  * </ul>
  *
  * <p>Damage stops the server with a message that names file, offset and entry. One case cannot be recognized: damage to
- * the last batch that was fsynced looks like a torn batch, because no later frame vouches for it. If the state machine
- * has applied one of its entries, {@link io.raftkv.raft.storage.RaftStorage#recovered} notices.
+ * the last batch that was fsynced looks like a torn batch, because no later frame vouches for it. The same holds for
+ * a last segment that was cut short, however many batches it has lost. If the state machine has applied one of these entries,
+ * {@link io.raftkv.raft.storage.RaftStorage#recovered} notices.
  *
  * <p>Finally recovery writes a new last segment with the entries that no durable index covers. These are the entries
  * that a killed process may not have fsynced, or that a failed fsync may have lost. In the new file each frame carries
