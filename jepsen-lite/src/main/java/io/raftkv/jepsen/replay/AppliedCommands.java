@@ -88,23 +88,25 @@ public final class AppliedCommands<R> {
     }
 
     /**
-     * The history in which an operation with an unknown outcome has failed, if the log has its command no more often than
-     * clients got an answer to it. A checker would try each of them at every later point, and soon run out of time.
+     * Turns unknown outcomes into failures where the log proves them: if it has a command no more often than clients got an
+     * answer to that command, no unanswered copy was applied. A checker tries every unknown operation at every later point,
+     * and would soon run out of time.
      */
     public History withKnownFailures(History history) {
-        var unanswered = new HashMap<ByteBuffer, Integer>();
-        inOrder().forEach(applied -> unanswered.merge(applied.entry().payload(), 1, Integer::sum));
+        var appliedWithoutAnswer = new HashMap<ByteBuffer, Integer>();
+        inOrder().forEach(applied -> appliedWithoutAnswer.merge(applied.entry().payload(), 1, Integer::sum));
         for (Operation operation : history.operations()) {
             Event end = operation.completion();
             if (end != null && end.type() == EventType.OK) {
-                payloadOf(operation.invocation()).ifPresent(payload -> unanswered.merge(payload, -1, Integer::sum));
+                payloadOf(operation.invocation())
+                        .ifPresent(payload -> appliedWithoutAnswer.merge(payload, -1, Integer::sum));
             }
         }
         return new History(history.events().stream()
                 .map(event -> event.type() == EventType.INFO
                                 && !event.isNemesis()
                                 && payloadOf(event)
-                                        .filter(payload -> unanswered.getOrDefault(payload, 0) <= 0)
+                                        .filter(payload -> appliedWithoutAnswer.getOrDefault(payload, 0) <= 0)
                                         .isPresent()
                         ? asFailure(event)
                         : event)

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Compares replicas of a user's state machine after a run. A first replica applies the run's commands, one at a time. Every
@@ -81,7 +82,8 @@ public final class Replay<R> {
                     return withoutSnapshot();
                 })
                 .or(this::withSnapshots)
-                .or(() -> RoundTrip.loss(subject, () -> after(first.size())).map(text -> invalid("snapshot", text)))
+                .or(() -> RoundTrip.loss(subject, replica -> applyAll(replica, 0, first.size()))
+                        .map(text -> invalid("snapshot", text)))
                 .or(() -> atTheEnd(members));
         if (mistake.isEmpty()) {
             SAME_A_SECOND_LATER.add(type);
@@ -130,9 +132,10 @@ public final class Replay<R> {
 
     private Optional<Verdict> withoutSnapshot() {
         return follow(subject.fresh(2), 0, first.size()).map(difference -> {
-            // A state that replicas share may be equal at one try and not at the next, so the difference must repeat.
-            boolean isOfServer = follow(subject.fresh(1), 0, first.size()).isEmpty()
-                    && follow(subject.fresh(2), 0, first.size()).isPresent();
+            // Twice, because with a static field, one replica can be equal by what the one before it has left there.
+            boolean isOfServer = Stream.generate(() -> subject.fresh(1))
+                    .limit(2)
+                    .allMatch(replica -> follow(replica, 0, first.size()).isEmpty());
             int end = difference.position();
             return invalid(
                     "not deterministic",

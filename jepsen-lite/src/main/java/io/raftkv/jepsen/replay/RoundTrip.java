@@ -3,15 +3,13 @@ package io.raftkv.jepsen.replay;
 import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.StateMachine;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Finds what a state loses when it is saved and loaded. Replicas are compared after loading them, so that comparison cannot
@@ -23,33 +21,44 @@ final class RoundTrip {
     /**
      * Explains the loss; empty if none is found.
      *
-     * @param replicas makes new replicas that have applied the same commands
+     * @param applyAll lets a new replica apply the commands of the run
      */
-    static Optional<String> loss(Subject<?> subject, Supplier<StateMachine<?>> replicas) {
+    static <R> Optional<String> loss(Subject<R> subject, UnaryOperator<StateMachine<R>> applyAll) {
         Function<Object, ?> view = subject.view();
-        StateMachine<?> replica = replicas.get();
         if (view == null) {
-            return Subject.stateOf(replica) instanceof State<?> state
-                    ? unreadBytes(state, (State<?>) Subject.stateOf(subject.fresh(1)))
-                    : Optional.empty();
+            return unreadBytes(subject, applyAll);
         }
+        StateMachine<R> replica = applyAll.apply(subject.fresh(1));
         Saved saved = Saved.of(replica);
-        return saved.differenceOfView(view, Subject.stateOf(replica), subject)
-                .map(text ->
-                        "the compared part differs between a replica that has loaded a snapshot and the one that saved it: "
-                                + text
-                                + Causes.afterSnapshot(
-                                        false, () -> Subject.stateOf(replicas.get()), saved.loaded(subject)));
+        return saved.differenceOfView(view, Subject.stateOf(replica), subject).map(text -> {
+            String causes = Causes.afterSnapshot(
+                    false, () -> Subject.stateOf(applyAll.apply(subject.fresh(1))), saved.loaded(subject));
+            return "the compared part differs between a replica that has loaded a snapshot and the one that saved it: "
+                    + text
+                    + (causes.isEmpty()
+                            ? Causes.line("the part depends on an order of iteration; compare a Map or a Set")
+                            : causes);
+        });
     }
 
-    /** Unread bytes do no harm if they do not depend on the state, like a constant or the time of saving. */
-    private static Optional<String> unreadBytes(State<?> original, State<?> copy) {
+    /** Unread bytes do no harm unless commands change them. They may be the time of saving, or of the start. */
+    private static <R> Optional<String> unreadBytes(Subject<R> subject, UnaryOperator<StateMachine<R>> applyAll) {
+        StateMachine<R> replica = subject.fresh(1);
+        if (!(Subject.stateOf(replica) instanceof State<?> original)) {
+            return Optional.empty();
+        }
         try {
-            byte[] saved = bytesOf(original);
+            byte[] initial = Saved.bytesOf(original);
+            var unused = applyAll.apply(replica);
+            byte[] saved = Saved.bytesOf(original);
+            var copy = (State<?>) Subject.stateOf(subject.fresh(1));
             var in = new ByteArrayInputStream(saved);
             copy.load(new DataInputStream(in));
             int unread = in.available();
-            if (endAlike(saved, bytesOf(copy), unread) || !endAlike(saved, bytesOf(original), unread)) {
+            boolean isLost = !endAlike(saved, initial, unread)
+                    && !endAlike(saved, Saved.bytesOf(copy), unread)
+                    && endAlike(saved, Saved.bytesOf(original), unread);
+            if (!isLost) {
                 return Optional.empty();
             }
             return Optional.of("load reads only " + (saved.length - unread) + " of the " + saved.length
@@ -63,11 +72,5 @@ final class RoundTrip {
     private static boolean endAlike(byte[] one, byte[] other, int count) {
         return Arrays.equals(
                 one, one.length - count, one.length, other, Math.max(0, other.length - count), other.length);
-    }
-
-    static byte[] bytesOf(State<?> state) throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        state.save(new DataOutputStream(bytes));
-        return bytes.toByteArray();
     }
 }

@@ -1,9 +1,13 @@
 package io.raftkv.jepsen.replay;
 
+import io.raftkv.raft.node.InMemoryStateMachine.State;
 import io.raftkv.raft.node.StateMachine;
 import io.raftkv.raft.snapshot.Snapshot;
 import io.raftkv.raft.snapshot.SnapshotManifest;
 import io.raftkv.raft.snapshot.SnapshotReceiver;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -21,6 +25,13 @@ record Saved(SnapshotManifest manifest, ByteBuffer bytes) {
             snapshot.read(0, bytes);
             return new Saved(snapshot.manifest(), bytes.flip());
         }
+    }
+
+    /** What a state writes, without the library's header. */
+    static byte[] bytesOf(State<?> state) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        state.save(new DataOutputStream(bytes));
+        return bytes.toByteArray();
     }
 
     /** Replaces the state of a machine, as a follower does that has fallen behind. Returns that machine. */

@@ -166,7 +166,7 @@ public final class SequentialState<R> implements Commands<R>, Model<SequentialSt
 
         private ByteBuffer saved(State<R> state) {
             try {
-                return ByteBuffer.wrap(RoundTrip.bytesOf(state));
+                return ByteBuffer.wrap(Saved.bytesOf(state));
             } catch (IOException | RuntimeException e) {
                 throw new UncopyableException("save", e);
             }

@@ -127,11 +127,11 @@ final class OwnServers<R> implements Servers<Command<R>> {
             return new Answer(Answers.ofQuery(query, state));
         } catch (RuntimeException e) {
             if (!Accidents.include(e.getClass().getName())) {
-                throw e; // a refusal, such as that of a key which does not exist yet
+                throw e; // of the user's own class, so a refusal and no accident
             }
             var mistake = new IllegalStateException(
                     "the query '" + Answers.nameOf(query) + "' threw " + Causes.of(e)
-                            + "\n  let it return an answer that says what is wrong",
+                            + "\n  if that is no mistake, return an answer that says what is wrong, or throw an exception of your own class",
                     e);
             simulation.schedule(0, () -> {
                 throw mistake; // ends the run, where it would otherwise be only an unknown outcome

@@ -59,6 +59,7 @@ class OwnStatesTest {
                 "datedWithOwnEquality",
                 "nullInASession",
                 "unreadTrailer",
+                "unreadStart",
                 "manyUnknownOutcomes"
             })
     void correctStateIsNotAccused(String method) {

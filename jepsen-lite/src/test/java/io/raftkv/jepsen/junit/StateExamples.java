@@ -287,7 +287,18 @@ class StateExamples {
         }
     }
 
-    /** Saves when it was saved, for whoever examines the file. */
+    /** Saves when it was created, for whoever examines the file. */
+    static class WithStart extends Visits {
+        private final transient long startedAt = System.nanoTime();
+
+        @Override
+        public void save(DataOutput out) throws IOException {
+            super.save(out);
+            out.writeLong(startedAt);
+        }
+    }
+
+    /** Likewise, when it was saved. */
     static class WithTrailer extends Visits {
         @Override
         public void save(DataOutput out) throws IOException {
@@ -499,6 +510,11 @@ class StateExamples {
     @ClusterTest(seeds = 1, shrinkSeconds = 0)
     void shortLoad(SimulatedTest test) {
         run(test, test.clientsOfState(ShortLoad::new));
+    }
+
+    @ClusterTest(seeds = 1, shrinkSeconds = 0)
+    void unreadStart(SimulatedTest test) {
+        run(test, test.clientsOfState(WithStart::new));
     }
 
     @ClusterTest(seeds = 1, shrinkSeconds = 0)

@@ -46,7 +46,7 @@ public final class PlainJson {
         }
     }
 
-    /** Writes a value on one line. Equal values give equal texts. An object that is no plain data is written as its text. */
+    /** Writes a value on one line. Equal plain data gives equal texts; any other object is written as its {@code toString}. */
     public static String write(@Nullable Object value) {
         var text = new StringWriter();
         try (var json = new JsonWriter(text)) {

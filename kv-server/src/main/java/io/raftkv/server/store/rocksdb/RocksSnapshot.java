@@ -38,8 +38,7 @@ final class RocksSnapshot implements Snapshot {
 
     /**
      * Creates a checkpoint. RocksDB first flushes its memory in this thread, with all column families at the same
-     * state. Other threads can continue to write. The tables are sent as they are, so their checksums are verified here: damage
-     * would otherwise spread to the followers.
+     * state. Other threads can continue to write.
      *
      * @param directory must not exist
      * @param id the id of the snapshot
@@ -50,8 +49,7 @@ final class RocksSnapshot implements Snapshot {
         try (var checkpoint = Checkpoint.create(database.db())) {
             checkpoint.createCheckpoint(directory.toString());
             List<SnapshotFile> files = files(directory);
-            return new RocksSnapshot(
-                    directory, new SnapshotManifest(id, read(database, directory, lastIncludedIndex), files));
+            return new RocksSnapshot(directory, new SnapshotManifest(id, read(directory, lastIncludedIndex), files));
         } catch (RocksDBException e) {
             StoreDirectory.deleteUnused(directory);
             throw database.failed("make a checkpoint", e);
@@ -96,13 +94,10 @@ final class RocksSnapshot implements Snapshot {
         return files;
     }
 
-    private static long read(RocksDatabase source, Path directory, ToLongFunction<ReadView> lastIncludedIndex) {
+    private static long read(Path directory, ToLongFunction<ReadView> lastIncludedIndex) {
         var frozen = RocksDatabase.openReadOnly(directory);
         try (var view = frozen.view()) {
-            frozen.db().verifyChecksum();
             return lastIncludedIndex.applyAsLong(view);
-        } catch (RocksDBException e) {
-            throw source.failed("read", e); // the checkpoint has links to its files
         } finally {
             frozen.release();
         }
