@@ -108,7 +108,8 @@ public final class ApplyCommand implements Callable<Integer> {
         Declaration declared = read();
         var patience = patience(wait);
         boolean isLimited = !watch && spec.commandLine().getParseResult().hasMatchedOption("--wait");
-        var draining = new ManagedCluster.Draining(() -> isLimited ? patience : patience(MAX_DRAIN), this::print);
+        var draining = new ManagedCluster.Draining(
+                () -> isLimited ? patience : patience(MAX_DRAIN), watch ? this::printWithTime : this::print);
         try (var cluster = new ManagedCluster(endpoints.get(), connector, draining)) {
             if (isDiff || dryRun) {
                 var plan = cluster.plan(declared);
@@ -139,7 +140,7 @@ public final class ApplyCommand implements Callable<Integer> {
 
     /** A changed file counts only if it is the same a round later, because half a file would delete the other half. */
     private int watch(ManagedCluster cluster, Declaration first) throws InterruptedException {
-        Consumer<String> progress = line -> print(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
+        Consumer<String> progress = this::printWithTime;
         Declaration before = first;
         List<String> reported = null;
         while (true) {
@@ -159,6 +160,10 @@ public final class ApplyCommand implements Callable<Integer> {
             }
             Thread.sleep(interval);
         }
+    }
+
+    private void printWithTime(String line) {
+        print(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
     }
 
     private static Reconciler.Patience patience(Duration limit) {
