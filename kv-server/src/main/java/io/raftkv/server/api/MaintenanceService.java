@@ -180,7 +180,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                     if (ofUsers != this) {
                         ofUsers.requireRootByLatestUsers(caller);
                     }
-                    requireSoundData();
+                    if (currency == SnapshotSender.Currency.CONFIRMED) {
+                        requireSoundData();
+                    }
                     var whole = currency == SnapshotSender.Currency.STALE ? wholeLog() : null;
                     try {
                         if (whole != null && ofUsers == this) {
@@ -201,7 +203,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 });
     }
 
-    /** A backup of wrong data would replace a good one. */
+    /** A backup of wrong data would replace a good one. Without a majority, it may be all that is left, and is marked as stale. */
     private void requireSoundData() throws IOException {
         if (store.alarms().has(node.status().self(), AlarmType.CORRUPT)) {
             throw new IOException("this member has the alarm CORRUPT, because its data differs from that of the others;"

@@ -159,8 +159,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                 .withElectionTimeout(machine.config().timers().electionTimeout());
         var rocks = parts.add(SharedRocks.open(directory.resolve("store")));
         rocks.watchForDamage(damage -> fail(new StorageException(
-                withoutAdvice(damage) + ". The next start moves it aside, and the cluster replaces its replicas",
-                damage)));
+                withoutAdvice(damage) + ". The next start checks it, and moves it aside if necessary", damage)));
         var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
         var unused = host.failure().whenComplete((none, cause) -> fail(cause));
         var checks = parts.add(new SharedScheduler(environment));
@@ -257,7 +256,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         }
     }
 
-    /** Whether the file system or RocksDB has reported an error. Wrong contents concern only one replica. */
+    /** Whether the file system or RocksDB has reported an error. Wrong contents with a right checksum concern only one replica. */
     private static boolean isOfTheDisk(Throwable failure, SharedRocks rocks) {
         return failure instanceof StorageException ofStorage
                 && failure.getCause() != null

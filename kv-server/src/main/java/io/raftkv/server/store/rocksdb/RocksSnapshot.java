@@ -38,7 +38,8 @@ final class RocksSnapshot implements Snapshot {
 
     /**
      * Creates a checkpoint. RocksDB first flushes its memory in this thread, with all column families at the same
-     * state. Other threads can continue to write.
+     * state. Other threads can continue to write. The tables are sent as they are, so all of them are read once before: damage
+     * would otherwise spread to the followers.
      *
      * @param directory must not exist
      * @param id the id of the snapshot
@@ -46,6 +47,7 @@ final class RocksSnapshot implements Snapshot {
      */
     static RocksSnapshot take(
             RocksDatabase database, Path directory, long id, ToLongFunction<ReadView> lastIncludedIndex) {
+        database.verifyChecksums();
         try (var checkpoint = Checkpoint.create(database.db())) {
             checkpoint.createCheckpoint(directory.toString());
             List<SnapshotFile> files = files(directory);
