@@ -2,6 +2,7 @@ package io.raftkv.server.recovery;
 
 import io.raftkv.client.ctl.BackupCatalog;
 import io.raftkv.client.ctl.Escapes;
+import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.node.RecoverCluster;
 import io.raftkv.raft.node.Survivor;
 import io.raftkv.raft.storage.Replica;
@@ -95,7 +96,7 @@ final class RecoveryFromSurvivors {
                     .filter(each -> !each.damage().isEmpty())
                     .forEach(each -> report.accept(entry.name() + ": WARNING: the replica in " + each.dataDir()
                             + " is damaged: " + Escapes.of(each.damage())));
-            var best = best(candidates);
+            var best = bestSound(entry.name(), candidates);
             if (best == null) {
                 report.accept(entry.name()
                         + ": NOT RECOVERED, no replica in these directories has data; if it is lost, restore it from a backup"
@@ -103,7 +104,7 @@ final class RecoveryFromSurvivors {
                 nameFormerStorage(entry.name());
                 return entry;
             }
-            return recover(group, entry, best, candidates);
+            return recover(group, entry, withLaterLogs(entry.name(), best, candidates), candidates);
         } finally {
             candidates.forEach(StoredReplica::close);
         }
@@ -115,6 +116,58 @@ final class RecoveryFromSurvivors {
                 report.accept(keyspace + ": it may be in " + aside + "; repeat this command with that directory");
             }
         }
+    }
+
+    /** A replica with the alarm CORRUPT counts only if no other has data. */
+    private @Nullable StoredReplica bestSound(String name, List<StoredReplica> candidates) {
+        var corrupt = candidates.stream()
+                .filter(each -> candidates.stream().anyMatch(witness -> witness.knowsAsCorrupt(each)))
+                .toList();
+        var best =
+                best(candidates.stream().filter(each -> !corrupt.contains(each)).toList());
+        if (best == null) {
+            return best(corrupt);
+        }
+        corrupt.forEach(each -> report.accept(
+                name + ": the replica in " + each.dataDir() + " is left out, because it has the alarm CORRUPT"));
+        return best;
+    }
+
+    /** Continues a replica with the logs of those whose stores are lost. Adds what it opens to {@code all}. */
+    private StoredReplica withLaterLogs(String name, StoredReplica chosen, List<StoredReplica> all) {
+        StoredReplica best = chosen;
+        for (StoredReplica other : List.copyOf(all)) {
+            var later = other.logWithoutStore();
+            Survivor log = best.log();
+            if (later == null || !isLater(later.lastEntry(), best)) {
+                continue;
+            }
+            Survivor joined = log == null
+                    ? null
+                    : log.withLogOf(later.disk(), later.identity()).orElse(null);
+            var continued = new StoredReplica(best.dataDir(), best.server(), best.store(), joined, "", () -> {});
+            all.add(continued);
+            if (joined != null
+                    && all.stream()
+                            .map(StoredReplica::log)
+                            .filter(Objects::nonNull)
+                            .allMatch(each -> joined.contains(each.lastCommitted()))) {
+                report.accept(name + ": the log in " + other.dataDir() + " continues the replica in " + best.dataDir());
+                best = continued;
+            } else {
+                report.accept(name + ": WARNING: the log in " + other.dataDir() + " has entries up to "
+                        + later.lastEntry().index() + ", which cannot be used without its store");
+            }
+        }
+        return best;
+    }
+
+    /** The order of P 5.4.1. A store does not know its term. */
+    private static boolean isLater(LogPosition end, StoredReplica replica) {
+        Survivor log = replica.log();
+        return log == null || end.term() == log.lastEntry().term()
+                ? end.index() > replica.lastIndex()
+                : end.term() > log.lastEntry().term();
     }
 
     /**
@@ -178,6 +231,11 @@ final class RecoveryFromSurvivors {
         }
         if (log != null && (backup != null || group == Catalog.FIRST_GROUP)) {
             log.applyAll(index -> tell(name + ": applied entry " + index + " of " + best.lastIndex()));
+        }
+        if (all.stream().anyMatch(witness -> witness.knowsAsCorrupt(best))) {
+            report.accept(name
+                    + ": WARNING: that replica has the alarm CORRUPT, so its data is probably wrong; prefer another"
+                    + " replica or a backup");
         }
         if (group == Catalog.FIRST_GROUP) {
             catalog = best.store().catalog();

@@ -245,9 +245,16 @@ public final class StoppedMember implements AutoCloseable {
                 return open(server, disk, null, damage);
             }
             store.keepRecentEvents(false);
-            var log = openLog(disk, new Identity(owner.clusterId(), server), store, damage);
+            var identity = new Identity(owner.clusterId(), server);
+            var log = openLog(disk, identity, store, damage);
             return new StoredReplica(
-                    original, server, store, log, damage.isEmpty() ? "" : damage.getFirst(), data::close);
+                    original,
+                    server,
+                    store,
+                    log,
+                    log == null ? logWithoutStore(disk, identity) : null,
+                    damage.isEmpty() ? "" : damage.getFirst(),
+                    data::close);
         } catch (KvException impossible) {
             throw new IllegalStateException("the current revision can always be read", impossible);
         } catch (IOException | RuntimeException e) {
@@ -272,6 +279,17 @@ public final class StoppedMember implements AutoCloseable {
             }
         }
         return null;
+    }
+
+    private static StoredReplica.@Nullable LogWithoutStore logWithoutStore(Disk disk, Identity identity)
+            throws IOException {
+        try {
+            return disk.exists("identity")
+                    ? new StoredReplica.LogWithoutStore(disk, identity, Survivor.lastEntryOf(disk, identity))
+                    : null;
+        } catch (StorageException damaged) { // as the attempt to open it has reported
+            return null;
+        }
     }
 
     /** The description of certain damage, with the original's paths and without the advice for a running cluster. */

@@ -1,6 +1,10 @@
 package io.raftkv.server.recovery;
 
+import io.raftkv.client.proto.etcdserverpb.AlarmType;
+import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.node.Survivor;
+import io.raftkv.raft.storage.Disk;
+import io.raftkv.raft.storage.Identity;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.state.MvccStore;
 import java.nio.file.Path;
@@ -14,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param server the member id of the replica
  * @param store empty if the stored one is damaged
  * @param log null if it cannot be used with this store
+ * @param logWithoutStore the log if only its store is missing, so that it may continue the store of another replica
  * @param damage why a server could not start this replica; empty if it could
  * @param release closes what only this replica uses
  */
@@ -22,8 +27,24 @@ public record StoredReplica(
         long server,
         MvccStore store,
         @Nullable Survivor log,
+        @Nullable LogWithoutStore logWithoutStore,
         String damage,
-        Runnable release) implements AutoCloseable {
+        Runnable release)
+        implements AutoCloseable {
+
+    /** A sound log that is not open. */
+    public record LogWithoutStore(Disk disk, Identity identity, LogPosition lastEntry) {}
+
+    /** One whose log is used with its own store, or not at all. */
+    public StoredReplica(
+            Path dataDir, long server, MvccStore store, @Nullable Survivor log, String damage, Runnable release) {
+        this(dataDir, server, store, log, null, damage, release);
+    }
+
+    /** Whether this replica's store has the alarm which says that the data of a replica differs from that of the others. */
+    boolean knowsAsCorrupt(StoredReplica replica) {
+        return store.alarms().has(replica.server, AlarmType.CORRUPT);
+    }
 
     /** The index of the last entry that can be recovered. */
     long lastIndex() {

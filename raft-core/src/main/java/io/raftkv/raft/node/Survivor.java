@@ -14,6 +14,7 @@ import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.storage.StorageOptions;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** The data of a stopped server whose cluster has lost its majority; see {@link RecoverCluster}. For use by one thread. */
@@ -32,10 +33,9 @@ public final class Survivor implements AutoCloseable {
     /** The last command that has been applied. */
     private long appliedIndex;
 
-    private Survivor(RaftStorage storage, StateMachine<?> stateMachine) {
+    private Survivor(RaftStorage storage, StateMachine<?> stateMachine, long stored) {
         this.storage = storage;
         this.stateMachine = stateMachine;
-        long stored = stateMachine.appliedIndex();
         this.state = storage.recovered(stored);
         if (stored < state.committedIndex()) {
             stateMachine.install(state.committedIndex());
@@ -54,10 +54,48 @@ public final class Survivor implements AutoCloseable {
     public static Survivor open(Disk disk, Identity identity, StateMachine<?> stateMachine) {
         var storage = RaftStorage.open(disk, identity, WITHOUT_PREALLOCATION);
         try {
-            return new Survivor(storage, stateMachine);
+            return new Survivor(storage, stateMachine, stateMachine.appliedIndex());
         } catch (RuntimeException | Error e) {
             storage.close();
             throw e;
+        }
+    }
+
+    /**
+     * This survivor's state machine with the log of a server whose own state is lost. May apply committed entries, to reach the
+     * start of that log. Call it before {@link #applyAll}, and let only one of the two survivors apply entries afterwards.
+     *
+     * @return empty if that log begins after the end of this one, or lacks an entry that this state contains
+     * @throws StorageException if that log is damaged
+     */
+    public Optional<Survivor> withLogOf(Disk disk, Identity identity) {
+        var other = RaftStorage.open(disk, identity, WITHOUT_PREALLOCATION);
+        try {
+            PersistentState its = other.recovered(0);
+            LogPosition start = its.snapshot().lastIncluded();
+            if (contains(start)) {
+                applyUpTo(start.index(), index -> {}); // a snapshot has only committed entries
+                if (position <= its.lastLogIndex() && positionAt(its, position).equals(positionAt(position))) {
+                    return Optional.of(new Survivor(other, stateMachine, position));
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            other.close();
+            throw e;
+        }
+        other.close();
+        return Optional.empty();
+    }
+
+    /**
+     * The end of a log that is not open.
+     *
+     * @throws StorageException if it is damaged
+     */
+    public static LogPosition lastEntryOf(Disk disk, Identity identity) {
+        try (var storage = RaftStorage.open(disk, identity, WITHOUT_PREALLOCATION)) {
+            PersistentState state = storage.recovered(0);
+            return positionAt(state, state.lastLogIndex());
         }
     }
 
@@ -90,6 +128,10 @@ public final class Survivor implements AutoCloseable {
     }
 
     private LogPosition positionAt(long index) {
+        return positionAt(state, index);
+    }
+
+    private static LogPosition positionAt(PersistentState state, long index) {
         long term = state.snapshot().lastIncluded().term();
         for (LogPosition run : state.termRuns()) {
             term = run.index() <= index ? run.term() : term;
