@@ -61,7 +61,7 @@ class CorruptionTest {
             assertThatThrownBy(() -> client.put("k", "new")).hasMessageContaining("etcdserver: corrupt cluster");
             assertThat(client.get("k").first()).isNotNull();
             await("a refused backup")
-                    .untilAsserted(() -> assertThat(save(damaged).err()).contains("alarm CORRUPT"));
+                    .untilAsserted(() -> assertThat(save(damaged).err()).contains("alarm CORRUPT", "corrupt cluster"));
             assertThat(directory.resolve("backup.db")).doesNotExist();
             assertThat(save(damaged, places.getFirst()).code()).isZero();
 

@@ -42,9 +42,9 @@ class DamagedStoreTest {
     @Test
     void serverThatReadsDamageFailsAndStartsAgainOnlyWithSoundFiles() throws IOException {
         var place = TestServers.place("n1");
-        var places = List.of(place);
+        var places = List.of(place, TestServers.place("n2"), TestServers.place("n3"));
         try (var servers = new TestServers(directory);
-                var client = TestServers.client(places)) {
+                var client = TestServers.client(List.of(place))) {
             servers.form(places);
             fill(client);
             servers.stop(place);
@@ -60,6 +60,28 @@ class DamagedStoreTest {
             flipBits(table); // as if only the memory had been at fault
             servers.start(place, ClusterStart.EXISTING, places);
             awaitAllKeys(client);
+        }
+    }
+
+    @Test
+    void serverWithTheOnlyCopyGoesOnServingWhatItCanRead() throws IOException {
+        var place = TestServers.place("n1");
+        var places = List.of(place);
+        try (var servers = new TestServers(directory);
+                var client = TestServers.client(places)) {
+            servers.form(places);
+            fill(client);
+            servers.stop(place);
+            flipBits(largestTable(servers.dataDir(place).resolve("store")));
+            var server = servers.start(place, ClusterStart.EXISTING, places);
+            await("a sound key")
+                    .ignoreExceptionsInstanceOf(KvException.class)
+                    .until(() -> client.get("k9").first() != null);
+
+            assertThatThrownBy(() -> client.get(ALL)).isInstanceOf(KvException.class);
+
+            assertThat(server.failure().toCompletableFuture()).isNotDone();
+            assertThat(client.get("k9").first()).isNotNull();
         }
     }
 

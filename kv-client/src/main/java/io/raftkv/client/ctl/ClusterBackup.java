@@ -124,6 +124,8 @@ final class ClusterBackup {
         var everywhere = new ArrayList<>(endpoints);
         everywhere.addAll(otherMembers);
         if (download(keyspace.name(), Backups.Source.CURRENT, everywhere, file).isEmpty()) {
+            errors.println(keyspace.name() + ": saved " + HumanBytes.of(Files.size(file))
+                    + " from another member, because " + Escapes.of(reason));
             return keyspace.savedIn(directory, BackupCatalog.State.CURRENT);
         }
         String ofStale = download(keyspace.name(), Backups.Source.ANY, latestFirst(keyspace.name(), everywhere), file);

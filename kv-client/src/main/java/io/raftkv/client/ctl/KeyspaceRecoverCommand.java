@@ -95,8 +95,9 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
                     && status.keyspaces().getFirst().notes().stream()
                             .anyMatch(note -> note.startsWith(lost) && !note.equals(lost + "its data is missing"))) {
                 throw new LostException("the replica on " + replica.machine()
-                        + " cannot run, but may have the latest writes; save it with"
-                        + " 'kvutl recover --save' there and restore that, or add --give-up-damaged");
+                        + " cannot run, but may have the latest writes; run"
+                        + " 'kvutl recover --save' with the directories of all its replicas and restore the result, or add"
+                        + " --give-up-damaged to take the best running replica");
             }
             if (isUp && !Set.of("lost", "planned").contains(replica.state())) {
                 var own = members.stream()

@@ -77,6 +77,10 @@ final class SnapshotCommands extends Subcommand {
             }
             var sound =
                     asked.answering().stream().filter(each -> !each.isCorrupt()).toList();
+            if (sound.size() < asked.answering().size()) {
+                err().println(
+                                "WARNING: a member with the alarm CORRUPT has wrong data, so the backup must come from another one");
+            }
             saveOne(client, sound.isEmpty() ? asked.answering() : sound, file);
             return 0;
         } catch (IOException e) {

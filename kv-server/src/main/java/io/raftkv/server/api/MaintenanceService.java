@@ -30,6 +30,7 @@ import io.raftkv.server.backup.EtcdDatabase;
 import io.raftkv.server.backup.WholeLog;
 import io.raftkv.server.kv.ReplicatedStore;
 import io.raftkv.server.members.LeaderTransfer;
+import io.raftkv.server.mvcc.KvError;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.observe.Health;
 import io.raftkv.server.observe.Version;
@@ -204,10 +205,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
 
     /** A backup of wrong data would replace a good one. Without a majority, it may be all that is left, and is marked as stale. */
-    private void requireSoundData() throws IOException {
+    private void requireSoundData() throws KvException {
         if (store.alarms().has(node.status().self(), AlarmType.CORRUPT)) {
-            throw new IOException("this member has the alarm CORRUPT, because its data differs from that of the others;"
-                    + " save the snapshot of another member");
+            throw new KvException(KvError.CORRUPT);
         }
     }
 

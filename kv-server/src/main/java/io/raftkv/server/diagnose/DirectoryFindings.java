@@ -55,7 +55,8 @@ final class DirectoryFindings {
                         "the data" + (owner == null ? "" : " of " + owner.name()) + " in " + path + " is damaged: "
                                 + reason.replaceFirst("(\\. Re(build|store) |\\. Check |; stop this server).*", ""),
                         "while a majority of the members runs, start this one with --rebuild-from-peers="
-                                + (owner == null ? "ID" : owner.hexMemberId()));
+                                + (owner == null ? "ID" : owner.hexMemberId())
+                                + ". Otherwise 'kvutl recover --dry-run' shows what can be saved");
             case Intact intact ->
                 report(
                         Problem.DIRECTORY,

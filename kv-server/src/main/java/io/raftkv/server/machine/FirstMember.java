@@ -1,5 +1,6 @@
 package io.raftkv.server.machine;
 
+import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.Scheduler;
 import io.raftkv.raft.node.StepObserver;
 import io.raftkv.raft.node.SystemEnvironment;
@@ -31,6 +32,7 @@ import io.raftkv.server.replica.ReplicaResources;
 import io.raftkv.server.replica.ReplicaSettings;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.RequestText;
+import io.raftkv.server.store.rocksdb.DamageListener;
 import io.raftkv.server.store.rocksdb.RocksStore;
 import io.raftkv.server.upkeep.DiskUse;
 import io.raftkv.server.upkeep.FreeSpaceWatch;
@@ -49,6 +51,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * This machine as a member of the first keyspace, whose members are the cluster's machines. It bootstraps, gives its
@@ -101,7 +105,10 @@ public final class FirstMember {
     private Replica openReplica(Executor readers, Bootstrap bootstrap, WaitingPorts waitingPorts) {
         var settings = ReplicaSettings.ofFirst(config, identity);
         var rocks = parts.add(RocksStore.open(config.dataDir().resolve("store")));
-        rocks.watchForDamage(damage::completeExceptionally);
+        var started = new AtomicReference<RaftNode<?>>();
+        rocks.watchForDamage(new DamageListener(
+                () -> Stream.ofNullable(started.get()).anyMatch(ThisMachine::isReplaceable),
+                damage::completeExceptionally));
         var store = new MvccStore(rocks, settings.store());
         parts.add(store.compaction());
 
@@ -115,6 +122,7 @@ public final class FirstMember {
                 .observedBy(trace(config, parts));
         var resources = resources(environment, readers);
         var node = ThisMachine.startNode(settings, resources, environment, store);
+        started.set(node);
         if (founders != null) {
             founders.await(node.participation(), waitingPorts::show);
         }
@@ -225,7 +233,7 @@ public final class FirstMember {
         return leaderTransfer;
     }
 
-    /** Completes exceptionally if the node has failed, or any read has found the store damaged. The process should then end. */
+    /** Completes exceptionally if the node has failed, or any read has found damage that others can replace. The process should then end. */
     public CompletionStage<Void> failure() {
         return replica.node().failure().runAfterEither(damage, () -> {});
     }

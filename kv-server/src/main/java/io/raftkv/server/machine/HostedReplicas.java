@@ -19,6 +19,7 @@ import io.raftkv.server.lifecycle.Lifecycle;
 import io.raftkv.server.lifecycle.SharedScheduler;
 import io.raftkv.server.members.FormerData;
 import io.raftkv.server.store.OrderedStore;
+import io.raftkv.server.store.rocksdb.DamageListener;
 import io.raftkv.server.store.rocksdb.SharedRocks;
 import io.raftkv.server.upkeep.DiskUse;
 import io.raftkv.server.upkeep.FreeSpaceWatch;
@@ -158,8 +159,11 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                         machine.identity().clusterId(), machine.identity().memberId())
                 .withElectionTimeout(machine.config().timers().electionTimeout());
         var rocks = parts.add(SharedRocks.open(directory.resolve("store")));
-        rocks.watchForDamage(damage -> fail(new StorageException(
-                withoutAdvice(damage) + ". The next start checks it, and moves it aside if necessary", damage)));
+        rocks.watchForDamage(new DamageListener(
+                () -> nodes.values().stream().allMatch(ThisMachine::isReplaceable),
+                damage -> fail(new StorageException(
+                        withoutAdvice(damage) + ". The next start checks it, and moves it aside if necessary",
+                        damage))));
         var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
         var unused = host.failure().whenComplete((none, cause) -> fail(cause));
         var checks = parts.add(new SharedScheduler(environment));

@@ -97,4 +97,11 @@ public record ThisMachine(
             return true;
         });
     }
+
+    /** Whether the other voters of a node are a majority without it, or it has not yet learned of any. */
+    static boolean isReplaceable(RaftNode<?> node) {
+        var status = node.status();
+        return status.configuration().voters().isEmpty()
+                || status.configuration().isMajority(id -> id != status.self());
+    }
 }

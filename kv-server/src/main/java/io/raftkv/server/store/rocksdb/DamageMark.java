@@ -4,7 +4,6 @@ import io.raftkv.server.store.DamagedStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,11 +18,11 @@ final class DamageMark {
     private DamageMark() {}
 
     /**
-     * Reads all files if the database has the mark. From then on, marks it when damage is found, and then tells the listener.
+     * Reads all files if the database has the mark. From then on, marks it before the listener stops the server.
      *
      * @throws DamagedStoreException if it has the mark and is damaged
      */
-    static void watch(RocksDatabase database, Consumer<DamagedStoreException> listener) {
+    static void watch(RocksDatabase database, DamageListener listener) {
         Path mark = database.directory().resolve(NAME);
         if (Files.exists(mark)) {
             LOG.info(
@@ -37,12 +36,15 @@ final class DamageMark {
             }
         }
         database.onDamage(damage -> {
+            if (!listener.isReplaceable().getAsBoolean()) {
+                return;
+            }
             try {
                 Files.write(mark, new byte[0]);
             } catch (IOException e) {
                 damage.addSuppressed(e);
             }
-            listener.accept(damage);
+            listener.stop().accept(damage);
         });
     }
 }

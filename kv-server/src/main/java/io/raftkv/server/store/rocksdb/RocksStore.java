@@ -24,7 +24,7 @@ import java.util.function.ToLongFunction;
 public final class RocksStore extends RegionStore {
     private final SnapshotInbox inbox;
     private Runnable afterClosing = () -> {};
-    private volatile Consumer<DamagedStoreException> onDamage = damage -> {};
+    private volatile DamageListener onDamage = DamageListener.NONE;
 
     private RocksStore(StoreDirectory directory, SnapshotInbox inbox, RocksDatabase database) {
         super(directory, new LiveRegion(Region.whole(database), "the store in " + directory.describe()));
@@ -78,12 +78,11 @@ public final class RocksStore extends RegionStore {
     }
 
     /**
-     * Tells a listener of each wrong checksum that any call finds, on the thread of that call. If that has happened in an earlier
-     * run, first reads all files. Must be called before a snapshot is installed.
+     * Sets the listener for wrong checksums. If one has stopped the last run, first reads all files. Must be called before a snapshot is installed.
      *
      * @throws DamagedStoreException if they are still damaged
      */
-    public void watchForDamage(Consumer<DamagedStoreException> listener) {
+    public void watchForDamage(DamageListener listener) {
         onDamage = listener;
         DamageMark.watch(live(), listener);
     }

@@ -204,7 +204,7 @@ public final class SharedRocks implements AutoCloseable {
     }
 
     /** As {@link RocksStore#watchForDamage}. A file can have the data of many stores, so its damage concerns all of them. */
-    public void watchForDamage(Consumer<DamagedStoreException> listener) {
+    public void watchForDamage(DamageListener listener) {
         DamageMark.watch(database, listener);
     }
 
