@@ -32,6 +32,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -86,6 +87,10 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     private final Path directory;
     private final Map<Replica, Lifecycle> running = new HashMap<>();
     private final Map<Replica, RaftNode<?>> nodes = new ConcurrentHashMap<>();
+
+    /** Replicas with data that do not run. Any of them may be the only one of its keyspace. */
+    private final Set<Replica> stopped = ConcurrentHashMap.newKeySet();
+
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private volatile @Nullable Shared shared;
     private boolean isClosed;
@@ -160,11 +165,12 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
                 .withElectionTimeout(machine.config().timers().electionTimeout());
         var rocks = parts.add(SharedRocks.open(directory.resolve("store")));
         rocks.watchForDamage(new DamageListener(
-                () -> nodes.values().stream().allMatch(ThisMachine::isReplaceable),
+                this::areReplaceable,
                 damage -> fail(new StorageException(
                         withoutAdvice(damage) + ". The next start checks it, and moves it aside if necessary",
                         damage))));
         var host = parts.add(RaftHost.open(config, environment, NioDisk.open(directory.resolve("raft"))));
+        stopped.addAll(host.replicas());
         var unused = host.failure().whenComplete((none, cause) -> fail(cause));
         var checks = parts.add(new SharedScheduler(environment));
         var watch = new FreeSpaceWatch(rocks::followFreeSpace, nodes.values());
@@ -173,6 +179,10 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         new DiskUse(machine.config().dataDir())
                 .registerKeyspaces(machine.meters().registry());
         return new Shared(host, rocks, checks, freeSpace, parts);
+    }
+
+    private boolean areReplaceable() {
+        return shared != null && stopped.isEmpty() && nodes.values().stream().allMatch(ThisMachine::isReplaceable);
     }
 
     private void fail(Throwable failed) {
@@ -251,6 +261,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
             });
             running.put(replica, parts);
             nodes.put(replica, node);
+            stopped.remove(replica);
             return node;
         } catch (RuntimeException | Error e) {
             parts.close();
@@ -270,6 +281,9 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
 
     @Override
     public void stop(Replica replica) {
+        if (nodes.containsKey(replica)) {
+            stopped.add(replica);
+        }
         nodes.remove(replica);
         var parts = running.remove(replica);
         if (parts != null) {
@@ -279,6 +293,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
 
     @Override
     public void delete(Replica replica) {
+        stopped.remove(replica);
         if (shared != null) {
             shared.freeSpace().written();
             shared.rocks().delete(replica.server());
@@ -311,6 +326,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         synchronized (this) {
             isClosed = true;
         }
+        stopped.addAll(nodes.keySet());
         nodes.clear();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             running.values().forEach(parts -> threads.execute(parts::close));

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /**
  * What happens when any call finds a wrong checksum. Both parts run on the thread of that call.
  *
- * @param isReplaceable whether other servers can replace the data. If not, only that call fails, because whatever can still be
+ * @param isReplaceable whether the other voters, running or not, are a majority. If not, that call just fails, because whatever can still be
  *     read may be all that is left
  * @param stop ends the server, whose next start verifies all files
  */
