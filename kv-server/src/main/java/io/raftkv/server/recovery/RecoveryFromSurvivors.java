@@ -118,7 +118,7 @@ final class RecoveryFromSurvivors {
         }
     }
 
-    /** A replica with the alarm CORRUPT counts only if no other has data. */
+    /** The store of a replica with the alarm CORRUPT counts only if no other has data. Otherwise its log is closed. */
     private @Nullable StoredReplica bestSound(String name, List<StoredReplica> candidates) {
         var corrupt = candidates.stream()
                 .filter(each -> candidates.stream().anyMatch(witness -> witness.knowsAsCorrupt(each)))
@@ -128,38 +128,57 @@ final class RecoveryFromSurvivors {
         if (best == null) {
             return best(corrupt);
         }
-        corrupt.forEach(each -> report.accept(
-                name + ": the replica in " + each.dataDir() + " is left out, because it has the alarm CORRUPT"));
+        for (StoredReplica each : corrupt) {
+            report.accept(name + ": the store in " + each.dataDir() + " is left out, because it has the alarm CORRUPT");
+            candidates.set(candidates.indexOf(each), each.withClosedLog());
+        }
         return best;
     }
 
-    /** Continues a replica with the logs of those whose stores are lost. Adds what it opens to {@code all}. */
+    /**
+     * Continues a replica with the logs that have no usable store, the shortest first, because it may close the gap to the next.
+     * Adds what it keeps open to {@code all}.
+     */
     private StoredReplica withLaterLogs(String name, StoredReplica chosen, List<StoredReplica> all) {
+        var others = all.stream()
+                .filter(each -> each.log() == null && each.soundLog() != null)
+                .sorted(Comparator.comparingLong(each ->
+                        Objects.requireNonNull(each.soundLog()).lastEntry().index()))
+                .toList();
         StoredReplica best = chosen;
-        for (StoredReplica other : List.copyOf(all)) {
-            var later = other.logWithoutStore();
-            Survivor log = best.log();
-            if (later == null || !isLater(later.lastEntry(), best)) {
+        for (StoredReplica other : others) {
+            var later = Objects.requireNonNull(other.soundLog());
+            if (!isLater(later.lastEntry(), best)) {
                 continue;
             }
-            Survivor joined = log == null
-                    ? null
-                    : log.withLogOf(later.disk(), later.identity()).orElse(null);
-            var continued = new StoredReplica(best.dataDir(), best.server(), best.store(), joined, "", () -> {});
-            all.add(continued);
-            if (joined != null
-                    && all.stream()
-                            .map(StoredReplica::log)
-                            .filter(Objects::nonNull)
-                            .allMatch(each -> joined.contains(each.lastCommitted()))) {
-                report.accept(name + ": the log in " + other.dataDir() + " continues the replica in " + best.dataDir());
-                best = continued;
-            } else {
+            Survivor joined = join(best.log(), later, all);
+            if (joined == null) {
                 report.accept(name + ": WARNING: the log in " + other.dataDir() + " has entries up to "
                         + later.lastEntry().index() + ", which cannot be used without its store");
+            } else {
+                report.accept(name + ": the log in " + other.dataDir() + " continues the replica in " + best.dataDir());
+                best = new StoredReplica(best.dataDir(), best.server(), best.store(), joined, "", () -> {});
+                all.add(best);
             }
         }
         return best;
+    }
+
+    /** Null if the later log does not continue the first, or lacks an entry that any replica knows to be committed. */
+    private static @Nullable Survivor join(
+            @Nullable Survivor first, StoredReplica.SoundLog later, List<StoredReplica> all) {
+        Survivor joined = first == null
+                ? null
+                : first.withLogOf(later.disk(), later.identity()).orElse(null);
+        if (joined == null
+                || all.stream()
+                        .map(StoredReplica::log)
+                        .filter(Objects::nonNull)
+                        .allMatch(each -> joined.contains(each.lastCommitted()))) {
+            return joined;
+        }
+        joined.close();
+        return null;
     }
 
     /** The order of P 5.4.1. A store does not know its term. */
@@ -216,7 +235,7 @@ final class RecoveryFromSurvivors {
                 + (log == null
                         ? ", only its store, which ends at entry " + best.lastIndex() + "; later writes are lost"
                         : ", up to entry " + best.lastIndex() + " of term "
-                                + log.lastEntry().term() + "; " + (best.lastIndex() - committed)
+                                + log.lastEntry().term() + "; " + Math.max(0, best.lastIndex() - committed)
                                 + " entries were not known to be committed"));
         for (StoredReplica other : all) {
             Survivor its = other.log();

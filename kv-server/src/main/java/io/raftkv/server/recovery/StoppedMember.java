@@ -252,7 +252,9 @@ public final class StoppedMember implements AutoCloseable {
                     server,
                     store,
                     log,
-                    log == null ? logWithoutStore(disk, identity) : null,
+                    log == null
+                            ? soundLog(disk, identity)
+                            : new StoredReplica.SoundLog(disk, identity, log.lastEntry()),
                     damage.isEmpty() ? "" : damage.getFirst(),
                     data::close);
         } catch (KvException impossible) {
@@ -281,11 +283,10 @@ public final class StoppedMember implements AutoCloseable {
         return null;
     }
 
-    private static StoredReplica.@Nullable LogWithoutStore logWithoutStore(Disk disk, Identity identity)
-            throws IOException {
+    private static StoredReplica.@Nullable SoundLog soundLog(Disk disk, Identity identity) throws IOException {
         try {
             return disk.exists("identity")
-                    ? new StoredReplica.LogWithoutStore(disk, identity, Survivor.lastEntryOf(disk, identity))
+                    ? new StoredReplica.SoundLog(disk, identity, Survivor.lastEntryOf(disk, identity))
                     : null;
         } catch (StorageException damaged) { // as the attempt to open it has reported
             return null;

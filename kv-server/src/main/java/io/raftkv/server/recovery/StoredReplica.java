@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param server the member id of the replica
  * @param store empty if the stored one is damaged
  * @param log null if it cannot be used with this store
- * @param logWithoutStore the log if only its store is missing, so that it may continue the store of another replica
+ * @param soundLog where the log is, even if it cannot be used with this store; null if it is damaged
  * @param damage why a server could not start this replica; empty if it could
  * @param release closes what only this replica uses
  */
@@ -27,13 +27,13 @@ public record StoredReplica(
         long server,
         MvccStore store,
         @Nullable Survivor log,
-        @Nullable LogWithoutStore logWithoutStore,
+        @Nullable SoundLog soundLog,
         String damage,
         Runnable release)
         implements AutoCloseable {
 
-    /** A sound log that is not open. */
-    public record LogWithoutStore(Disk disk, Identity identity, LogPosition lastEntry) {}
+    /** What is needed to continue another replica with a log. */
+    public record SoundLog(Disk disk, Identity identity, LogPosition lastEntry) {}
 
     /** One whose log is used with its own store, or not at all. */
     public StoredReplica(
@@ -44,6 +44,14 @@ public record StoredReplica(
     /** Whether this replica's store has the alarm which says that the data of a replica differs from that of the others. */
     boolean knowsAsCorrupt(StoredReplica replica) {
         return store.alarms().has(replica.server, AlarmType.CORRUPT);
+    }
+
+    /** Closes the log, so that it can continue another replica. The result takes the place of this object. */
+    StoredReplica withClosedLog() {
+        if (log != null) {
+            log.close();
+        }
+        return new StoredReplica(dataDir, server, store, null, soundLog, damage, release);
     }
 
     /** The index of the last entry that can be recovered. */

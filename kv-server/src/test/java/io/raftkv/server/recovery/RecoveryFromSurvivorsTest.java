@@ -95,8 +95,9 @@ class RecoveryFromSurvivorsTest {
 
         assertThat(dryRun(both().subList(0, 1))).anyMatch(line -> line.contains("WARNING") && line.contains("CORRUPT"));
 
-        writeLog(1, entries, 0);
-        assertThat(dryRun()).anyMatch(line -> line.startsWith("default: from " + directory.resolve("n2")));
+        writeLog(1, puts("a"), 0); // it lacks an entry, which the log of the corrupt replica supplies
+        assertThat(dryRun())
+                .anyMatch(line -> line.startsWith("default: from " + directory.resolve("n2") + ", up to entry 2"));
     }
 
     private List<Path> both() {
