@@ -184,7 +184,7 @@ final class RecoveryFromSurvivors {
     /** The order of P 5.4.1. A store does not know its term. */
     private static boolean isLater(LogPosition end, StoredReplica replica) {
         Survivor log = replica.log();
-        return log == null || end.term() == log.lastEntry().term()
+        return (log == null || end.term() == log.lastEntry().term())
                 ? end.index() > replica.lastIndex()
                 : end.term() > log.lastEntry().term();
     }
