@@ -283,12 +283,14 @@ public final class StoppedMember implements AutoCloseable {
         return null;
     }
 
-    private static StoredReplica.@Nullable SoundLog soundLog(Disk disk, Identity identity) throws IOException {
+    /** Null if the log is missing or damaged. Any other failure is thrown, because the log may have the latest writes. */
+    private StoredReplica.@Nullable SoundLog soundLog(Disk disk, Identity identity) throws IOException {
         try {
             return disk.exists("identity")
                     ? new StoredReplica.SoundLog(disk, identity, Survivor.lastEntryOf(disk, identity))
                     : null;
-        } catch (StorageException damaged) { // as the attempt to open it has reported
+        } catch (StorageException e) {
+            var unused = damageOf(e); // the attempt to open it has reported the same damage
             return null;
         }
     }
