@@ -72,13 +72,16 @@ class RecoveryFromSurvivorsTest {
 
     @Test
     void logWithoutItsStoreIsNotUsedIfItLacksACommittedEntry() {
-        writeLog(0, puts("abcd"), 2);
-        var later = new ArrayList<>(puts("ab"));
-        later.add(new LogEntry(3, 2, EntryType.COMMAND, 0, 0, later.getFirst().payload()));
-        writeLog(1, later, 0);
-        writeStore(1, later);
+        var ofLaterTerm = new ArrayList<>(puts("ab"));
+        ofLaterTerm.add(new LogEntry(
+                3, 2, EntryType.COMMAND, 0, 0, ofLaterTerm.getFirst().payload()));
+        writeLog(0, ofLaterTerm, 2);
+        writeLog(1, puts("abc"), 0);
+        writeStore(1, puts("abc"));
 
-        assertThat(dryRun()).anyMatch(line -> line.contains("up to entry 3 of term 2"));
+        assertThat(dryRun())
+                .anyMatch(line -> line.contains("n1 has entries up to 3, which cannot be used"))
+                .anyMatch(line -> line.contains("up to entry 3 of term 1"));
     }
 
     @Test
