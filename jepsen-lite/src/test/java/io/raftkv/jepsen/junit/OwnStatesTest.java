@@ -25,8 +25,6 @@ class OwnStatesTest {
             dated                  | same state: two replicas          | the field 'savedAt' is
             hidden                 | unknown: same state               | the field 'loaded' cannot be compared
             exception              | state machine: apply of 'visit 30 | ArithmeticException: / by zero at io.raftkv.jepsen.junit.StateExamples$Throwing.visit
-            shortLoad              | same state: load reads only       | likely cause: a field that save writes and load does not read
-            unsavedPart            | same state: the compared part     | likely cause: a field missing in the snapshot: 'total'
             partOfAnotherClass     | comparing names java.lang.String  | the state is a io.raftkv.jepsen.junit.StateExamples$Visits
             throwingQuery          | the query 'read                   | NullPointerException
             records                | 'visit Page[number=0]'            | index.html
@@ -53,17 +51,27 @@ class OwnStatesTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "otherBytes",
-                "clearedCache",
-                "datedWithOwnEquality",
-                "nullInASession",
-                "unreadTrailer",
-                "unreadStart",
-                "manyUnknownOutcomes"
-            })
+            strings = {"otherBytes", "clearedCache", "datedWithOwnEquality", "nullInASession", "manyUnknownOutcomes"})
     void correctStateIsNotAccused(String method) {
         Told told = Told.of(StateExamples.class, method, Map.of());
+
+        assertThat(told.last().getStatus()).as(told.message()).isEqualTo(TestExecutionResult.Status.SUCCESSFUL);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            shortLoad   | same state: load reads only   | a field that save writes and load does not read
+            unsavedPart | same state: the compared part | a field missing in the snapshot: 'total'
+            """)
+    void whatALoadLosesIsFoundAlthoughLoadedStatesAreEqual(String method, String finding, String cause) {
+        assertThat(Told.of(RoundTripExamples.class, method, Map.of()).message())
+                .contains(finding, "likely cause: " + cause);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unreadTrailer", "unreadStart"})
+    void unreadBytesThatNoCommandChangesAreNoLoss(String method) {
+        Told told = Told.of(RoundTripExamples.class, method, Map.of());
 
         assertThat(told.last().getStatus()).as(told.message()).isEqualTo(TestExecutionResult.Status.SUCCESSFUL);
     }

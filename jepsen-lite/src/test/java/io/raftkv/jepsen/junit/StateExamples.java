@@ -270,54 +270,6 @@ class StateExamples {
         }
     }
 
-    /** Saves when it was last changed, and does not load it. So loaded states are equal, although replicas differ. */
-    static class ShortLoad extends Visits {
-        private long changedAt;
-
-        @Override
-        Object visit(long page) {
-            changedAt = System.nanoTime();
-            return super.visit(page);
-        }
-
-        @Override
-        public void save(DataOutput out) throws IOException {
-            super.save(out);
-            out.writeLong(changedAt);
-        }
-    }
-
-    /** Saves when it was created, for whoever examines the file. */
-    static class WithStart extends Visits {
-        private final transient long startedAt = System.nanoTime();
-
-        @Override
-        public void save(DataOutput out) throws IOException {
-            super.save(out);
-            out.writeLong(startedAt);
-        }
-    }
-
-    /** Likewise, when it was saved. */
-    static class WithTrailer extends Visits {
-        @Override
-        public void save(DataOutput out) throws IOException {
-            super.save(out);
-            out.writeLong(System.nanoTime());
-        }
-    }
-
-    /** Has a field that is neither saved nor part of any answer. */
-    static class Audited extends Visits {
-        long total;
-
-        @Override
-        Object visit(long page) {
-            total++;
-            return super.visit(page);
-        }
-    }
-
     record Page(long number) {}
 
     static class LotteryOfRecords extends Lottery {
@@ -396,7 +348,7 @@ class StateExamples {
         return random.nextInt(3) == 0 ? Command.query("read", visit.value(), visit.payload()) : visit;
     }
 
-    private static void run(SimulatedTest test, ClientsOf<Object> clients) {
+    static void run(SimulatedTest test, ClientsOf<Object> clients) {
         clients.runAgainstItself(StateExamples::visitOrRead);
         test.runFor(Duration.ofSeconds(6));
     }
@@ -505,26 +457,6 @@ class StateExamples {
     @ClusterTest(seeds = 1, shrinkSeconds = 0)
     void partWithoutEquals(SimulatedTest test) {
         run(test, test.clientsOfState(Dated::new).comparing(Dated.class, state -> new Visitor(state.visits.size())));
-    }
-
-    @ClusterTest(seeds = 1, shrinkSeconds = 0)
-    void shortLoad(SimulatedTest test) {
-        run(test, test.clientsOfState(ShortLoad::new));
-    }
-
-    @ClusterTest(seeds = 1, shrinkSeconds = 0)
-    void unreadStart(SimulatedTest test) {
-        run(test, test.clientsOfState(WithStart::new));
-    }
-
-    @ClusterTest(seeds = 1, shrinkSeconds = 0)
-    void unreadTrailer(SimulatedTest test) {
-        run(test, test.clientsOfState(WithTrailer::new));
-    }
-
-    @ClusterTest(seeds = 1, shrinkSeconds = 0)
-    void unsavedPart(SimulatedTest test) {
-        run(test, test.clientsOfState(Audited::new).comparing(Audited.class, state -> state.total));
     }
 
     @ClusterTest(seeds = 1, shrinkSeconds = 0)
