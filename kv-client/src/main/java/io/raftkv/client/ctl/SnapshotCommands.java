@@ -79,7 +79,7 @@ final class SnapshotCommands extends Subcommand {
                     asked.answering().stream().filter(each -> !each.isCorrupt()).toList();
             if (sound.size() < asked.answering().size()) {
                 err().println(
-                                "WARNING: a member with the alarm CORRUPT has wrong data, so the backup must come from another one");
+                                "WARNING: a member has the alarm CORRUPT, and is asked only if no other endpoint answers");
             }
             saveOne(client, sound.isEmpty() ? asked.answering() : sound, file);
             return 0;
