@@ -64,13 +64,20 @@ public final class KvServer implements AutoCloseable {
     private final ClusterIdentity identity;
     private final FirstMember first;
     private final FurtherKeyspaces further;
+    private final MemoryBudget budget;
     private final CompletionStage<Void> failure;
 
-    private KvServer(Lifecycle parts, ClusterIdentity identity, FirstMember first, FurtherKeyspaces further) {
+    private KvServer(
+            Lifecycle parts,
+            ClusterIdentity identity,
+            FirstMember first,
+            FurtherKeyspaces further,
+            MemoryBudget budget) {
         this.parts = parts;
         this.identity = identity;
         this.first = first;
         this.further = further;
+        this.budget = budget;
         this.failure = either(first.failure(), further.failure());
     }
 
@@ -150,7 +157,7 @@ public final class KvServer implements AutoCloseable {
         waitingPorts.close();
         parts.add(ClientPorts.open(config, routes, budget));
         logStart(config, identity, node);
-        return new KvServer(parts, identity, first, further);
+        return new KvServer(parts, identity, first, further, budget);
     }
 
     /** Data that this user may not read would look as if it were missing. */
@@ -187,6 +194,11 @@ public final class KvServer implements AutoCloseable {
      */
     public CompletionStage<Void> failure() {
         return failure;
+    }
+
+    /** For tests that need a server which is short of memory. */
+    MemoryBudget budget() {
+        return budget;
     }
 
     /** Completes when the server has processed a request, with an exception if there is no leader. */

@@ -30,6 +30,7 @@ public final class Charge implements AutoCloseable {
     // Guarded by the budget's lock.
     private final List<CompletableFuture<Boolean>> awaited = new ArrayList<>(0);
     private long granted;
+    private long borrowed;
     private long queued;
     private boolean isClosed;
 
@@ -78,8 +79,26 @@ public final class Charge implements AutoCloseable {
     /** Returns memory that was taken. */
     public void release(long bytes) {
         if (bytes != 0) {
-            force(-bytes);
+            synchronized (budget) {
+                repay(Math.min(bytes, borrowed));
+                grantIf(true, -bytes);
+            }
         }
+    }
+
+    /** The caller holds the budget's lock. */
+    boolean tryBorrow(long bytes) {
+        if (isClosed || !account.mayBorrow(bytes)) {
+            return false;
+        }
+        borrowed += bytes;
+        account.borrow(bytes);
+        return grantIf(true, bytes);
+    }
+
+    private void repay(long bytes) {
+        borrowed -= bytes;
+        account.borrow(-bytes);
     }
 
     private boolean grantIf(boolean fits, long bytes) {
@@ -97,6 +116,18 @@ public final class Charge implements AutoCloseable {
      *     {@link #obtainableBytes}. What depends on it must not block
      */
     public CompletableFuture<Boolean> acquire(long bytes, Duration timeout) {
+        return acquire(bytes, timeout, /* mayBorrow= */ false);
+    }
+
+    /**
+     * The same for a message that another machine has to keep until this one takes it. It may get a loan; see {@link
+     * MemoryBudget}.
+     */
+    public CompletableFuture<Boolean> acquireForPeer(long bytes, Duration timeout) {
+        return acquire(bytes, timeout, /* mayBorrow= */ true);
+    }
+
+    private CompletableFuture<Boolean> acquire(long bytes, Duration timeout, boolean mayBorrow) {
         synchronized (budget) {
             boolean isGranted = tryAcquire(bytes);
             if (isGranted || isClosed || bytes > obtainableBytes()) {
@@ -105,7 +136,7 @@ public final class Charge implements AutoCloseable {
             var answer = new CompletableFuture<Boolean>();
             awaited.removeIf(CompletableFuture::isDone);
             awaited.add(answer);
-            account.await(new MemoryAccount.Waiter(this, bytes, budget.now(), timeout.toNanos(), answer));
+            account.await(new MemoryAccount.Waiter(this, bytes, mayBorrow, budget.now(), timeout.toNanos(), answer));
             return answer;
         }
     }
@@ -213,6 +244,7 @@ public final class Charge implements AutoCloseable {
                 return;
             }
             isClosed = true;
+            repay(borrowed);
             account.count(-granted, -queued);
             account.remove(this);
             if (!awaited.isEmpty()) {

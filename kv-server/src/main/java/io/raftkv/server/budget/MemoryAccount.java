@@ -25,7 +25,13 @@ public final class MemoryAccount {
     private static final int LONGEST_NAME = 100;
 
     /** A call that waits for memory. */
-    record Waiter(Charge charge, long bytes, long since, long maxNanos, CompletableFuture<Boolean> answer) {}
+    record Waiter(
+            Charge charge,
+            long bytes,
+            boolean mayBorrow,
+            long since,
+            long maxNanos,
+            CompletableFuture<Boolean> answer) {}
 
     private final MemoryBudget budget;
     private final String client;
@@ -48,6 +54,10 @@ public final class MemoryAccount {
     private final Queue<Waiter> large = new ArrayDeque<>(0);
     private long granted;
     private long queued;
+
+    /** The part of {@code granted} that is a loan. */
+    private long borrowed;
+
     private boolean isEvicted;
 
     MemoryAccount(MemoryBudget budget, String client, Duration patience, Runnable disconnect, Executor whenCaughtUp) {
@@ -79,6 +89,11 @@ public final class MemoryAccount {
         }
     }
 
+    /** The server is itself the reason why the client does not read, so its patience begins anew. Any thread may call it. */
+    public void excuse() {
+        progress(PROGRESS_BYTES);
+    }
+
     /** Names the user of the latest call, for the log. Any thread may call it. */
     public void identify(String name) {
         user = name;
@@ -104,6 +119,16 @@ public final class MemoryAccount {
         budget.count(moreGranted, moreQueued);
     }
 
+    /** One loan at a time, so that a greedy client does not get them all. */
+    boolean mayBorrow(long bytes) {
+        return borrowed == 0 && budget.mayLend(bytes);
+    }
+
+    void borrow(long bytes) {
+        borrowed += bytes;
+        budget.lend(bytes);
+    }
+
     void remove(Charge charge) {
         charges.remove(charge);
         if (charges.isEmpty()) {
@@ -115,7 +140,7 @@ public final class MemoryAccount {
         boolean hasBegun = waiter.charge().grantedBytes() > Charge.TINY_BYTES;
         (hasBegun ? begun : waiter.bytes() <= MemoryBudget.MODEST_BYTES ? small : large).add(waiter);
         budget.await(this);
-        if (hasBegun) {
+        if (hasBegun || waiter.mayBorrow()) {
             budget.grantSoon();
         }
     }
@@ -146,7 +171,8 @@ public final class MemoryAccount {
         long exempt = waiter.equals(begun.peek())
                 ? begun.stream().mapToLong(each -> each.charge().grantedBytes()).sum()
                 : waiter.charge().grantedBytes();
-        if (!waiter.charge().tryAcquireBesides(waiter.bytes(), granted - exempt)) {
+        if (!waiter.charge().tryAcquireBesides(waiter.bytes(), granted - exempt)
+                && !(waiter.mayBorrow() && waiter.charge().tryBorrow(waiter.bytes()))) {
             return false;
         }
         line.remove();

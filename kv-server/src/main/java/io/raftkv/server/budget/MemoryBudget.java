@@ -46,6 +46,10 @@ import org.slf4j.LoggerFactory;
  *   <li>Its last sixteenth is only for connections that hold next to nothing.
  * </ul>
  *
+ * <p>A message of a forwarded call occupies one machine until the other has room for it. Two machines that forward to
+ * each other could so fill their budgets, and wait for ever. Such a message therefore gets a <em>loan</em> if it does
+ * not fit: memory from another sixteenth, beyond the budget, which nothing else can take.
+ *
  * <p>What does not fit waits. Memory that only a client can free, by reading or by finishing a request, is taken back by
  * closing its connection.
  */
@@ -72,7 +76,11 @@ public final class MemoryBudget implements AutoCloseable {
     private final Set<MemoryAccount> waiting = new LinkedHashSet<>();
 
     private final LongAdder evictions = new LongAdder();
+
+    /** Without the loans. */
     private long granted;
+
+    private long lent;
     private long queued;
     private boolean hasRefused;
     private boolean isGrantDue;
@@ -162,11 +170,11 @@ public final class MemoryBudget implements AutoCloseable {
 
     /** All bytes that are counted now. */
     public synchronized long usedBytes() {
-        return granted + queued;
+        return granted + lent + queued;
     }
 
     private synchronized long grantedBytes() {
-        return granted;
+        return granted + lent;
     }
 
     EventExecutor timer() {
@@ -210,6 +218,10 @@ public final class MemoryBudget implements AutoCloseable {
                 && (besides <= MODEST_BYTES || 2 * besides <= limit / 2 - granted);
     }
 
+    boolean mayLend(long bytes) {
+        return lent + bytes <= limit / RESERVE_FRACTION;
+    }
+
     /** Half of the reserve is also for small responses that cannot wait, whatever their connection holds. */
     boolean mayDipIntoReserve(long bytes) {
         return bytes <= MODEST_BYTES && ungranted() - bytes >= limit / RESERVE_FRACTION / 2;
@@ -236,6 +248,12 @@ public final class MemoryBudget implements AutoCloseable {
         if (isOverdrawn()) {
             watch();
         }
+    }
+
+    /** Counts bytes as lent instead of granted; a negative number does the reverse. */
+    void lend(long bytes) {
+        granted -= bytes;
+        lent += bytes;
     }
 
     void grantSoon() {

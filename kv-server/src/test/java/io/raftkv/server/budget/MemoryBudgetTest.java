@@ -290,6 +290,31 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void messagesOfPeersBorrowBeyondAFullBudgetAndLeaveTheReserve() {
+        assertThat(connect("large").open().tryAcquire(LIMIT - LIMIT / 16)).isTrue();
+        var own = connect("own").open().acquire(MIB, Charge.NO_TIMEOUT);
+        var greedy = connect("greedy");
+        var first = greedy.open();
+        var loans = List.of(
+                first.acquireForPeer(LIMIT / 32, Charge.NO_TIMEOUT),
+                greedy.open().acquireForPeer(LIMIT / 32, Charge.NO_TIMEOUT),
+                connect("other").open().acquireForPeer(LIMIT / 32, Charge.NO_TIMEOUT),
+                connect("last").open().acquireForPeer(LIMIT / 32, Charge.NO_TIMEOUT));
+        time.runPendingTasks();
+
+        assertThat(loans).map(CompletableFuture::isDone).containsExactly(true, false, true, false);
+        assertThat(budget.usedBytes()).isEqualTo(LIMIT);
+        try (var modest = connect("modest").open()) {
+            assertThat(modest.tryAcquire(MemoryBudget.MODEST_BYTES)).isTrue();
+        }
+
+        first.release(LIMIT / 32);
+        time.runPendingTasks();
+        assertThat(loans).map(CompletableFuture::isDone).containsExactly(true, false, true, true);
+        assertThat(own).isNotDone();
+    }
+
+    @Test
     void closedChargeTakesNothingMore() {
         var charge = unread("client", MIB);
         charge.close();

@@ -36,10 +36,16 @@ public final class RequestGate {
     public enum Source {
         /** Each is {@linkplain #announce announced} before it is read. */
         ANNOUNCED,
+        /** The only one is announced by a machine that forwards it, and keeps it until it is answered. */
+        FORWARDED,
         /** They are counted when they arrive, and refused if there is no room. */
         UNANNOUNCED,
         /** They are parsed already, and the charge covers them. */
-        PAID
+        PAID;
+
+        boolean announces() {
+            return this == ANNOUNCED || this == FORWARDED;
+        }
     }
 
     /**
@@ -174,13 +180,16 @@ public final class RequestGate {
     }
 
     private void admit() {
-        while (demand > 0 && !isPaused && !isClosed && source != Source.ANNOUNCED) {
+        while (demand > 0 && !isPaused && !isClosed && !source.announces()) {
             int count = (int) Math.min(demand, Integer.MAX_VALUE);
             demand -= count;
             transport.accept(count);
         }
         while (demand > 0 && !isPaused && !isClosed && !announced.isEmpty()) {
-            var room = charge.acquire(announced.element().cost(), Charge.NO_TIMEOUT);
+            long cost = announced.element().cost();
+            var room = source == Source.FORWARDED
+                    ? charge.acquireForPeer(cost, Charge.NO_TIMEOUT)
+                    : charge.acquire(cost, Charge.NO_TIMEOUT);
             if (room.isDone()) {
                 pass(room.join());
             } else {
@@ -192,7 +201,7 @@ public final class RequestGate {
                 }));
             }
         }
-        boolean lacksItsRequest = source == Source.ANNOUNCED && !isStream && !hasRequest;
+        boolean lacksItsRequest = source.announces() && !isStream && !hasRequest;
         if (!isComplete) {
             charge.setReceiving((balance < 0 || lacksItsRequest) && !isClosed);
         }

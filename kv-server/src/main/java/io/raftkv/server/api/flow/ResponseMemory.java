@@ -144,7 +144,7 @@ public final class ResponseMemory {
         if (cost <= SMALL_BYTES) {
             return CompletableFuture.completedFuture(true);
         }
-        return hold(cost).thenApply(isGranted -> {
+        return charge.acquireForPeer(cost, MAX_WAIT).thenApply(isGranted -> {
             addExpected(isGranted ? cost : 0);
             return isGranted;
         });

@@ -46,6 +46,14 @@ final class ForwardedClients {
         }
     }
 
+    /** The machine that forwards the calls of this client delays their responses itself; see {@link Excuses}. */
+    synchronized void excuse(String address) {
+        var client = clients.get(address);
+        if (client != null) {
+            client.account().excuse();
+        }
+    }
+
     /** Further calls of the client get a new account. */
     private void evict(String address, Set<Runnable> resets) {
         List<Runnable> all;

@@ -56,6 +56,7 @@ public final class Forwarder implements AutoCloseable {
     private final Function<Duration, CompletableFuture<Void>> timer;
     private final Duration patience;
     private final LocalKeyspaces local;
+    private final Excuses excuses;
     private final Map<String, Link> links = new ConcurrentHashMap<>();
 
     /** The limits for the forwarded calls of each group. */
@@ -85,6 +86,7 @@ public final class Forwarder implements AutoCloseable {
         this.timer = timer;
         this.patience = Duration.ofNanos(3 * electionTimeout.toNanos());
         this.local = local;
+        this.excuses = new Excuses(timer);
     }
 
     /** Registers the meters of forwarded calls and their connections. */
@@ -104,7 +106,7 @@ public final class Forwarder implements AutoCloseable {
         var its = limits.computeIfAbsent(keyspace.group(), group -> local.limitFor("the keyspace " + keyspace.name()));
         return its.interceptCall(call, headers, (open, same) -> {
             var relay = new Relay<Q>(
-                    (ServerCall<Q, Object>) open, headers, table.clusterIdOf(keyspace), new Search(keyspace));
+                    (ServerCall<Q, Object>) open, headers, table.clusterIdOf(keyspace), new Search(keyspace), excuses);
             relay.start();
             return relay;
         });

@@ -22,6 +22,8 @@ import io.raftkv.server.api.flow.RequestGate;
 import io.raftkv.server.budget.MemoryAccount;
 import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.proto.CallOrigin;
+import io.raftkv.server.proto.ExcuseAnswer;
+import io.raftkv.server.proto.ExcuseRequest;
 import io.raftkv.server.proto.ForwardingGrpc;
 import io.raftkv.server.proto.PageAnswer;
 import io.raftkv.server.proto.PageRequest;
@@ -89,8 +91,15 @@ public final class ForwardingService implements BindableService {
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(ForwardingGrpc.SERVICE_NAME)
                 .addMethod(CALL, this::call)
+                .addMethod(ForwardingGrpc.getExcuseMethod(), ServerCalls.asyncUnaryCall(this::excuse))
                 .addMethod(ForwardingGrpc.getPageMethod(), ServerCalls.asyncUnaryCall(this::page))
                 .build();
+    }
+
+    private void excuse(ExcuseRequest request, StreamObserver<ExcuseAnswer> observer) {
+        request.getClientsList().forEach(origin -> clients.excuse(addressOf(attributesOf(origin))));
+        observer.onNext(ExcuseAnswer.getDefaultInstance());
+        observer.onCompleted();
     }
 
     private void page(PageRequest request, StreamObserver<PageAnswer> observer) {
@@ -143,6 +152,12 @@ public final class ForwardingService implements BindableService {
         return attributes.build();
     }
 
+    private static String addressOf(Attributes client) {
+        return client.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+                ? NetUtil.toSocketAddressString(remote)
+                : "";
+    }
+
     /** A forwarded call, as the service sees it. */
     private static final class Unwrapped<Q, A> extends ServerCall<Q, A> {
         private final ServerCall<ByteString, ByteString> peer;
@@ -174,9 +189,7 @@ public final class ForwardingService implements BindableService {
             if (!method.getType().clientSendsOneMessage()) {
                 sendHeaders(new Metadata()); // the other machine reads further requests only after this
             }
-            var address = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
-                    ? NetUtil.toSocketAddressString(remote)
-                    : "";
+            var address = addressOf(attributes);
             var reset = CallReset.ofCurrentCall();
             var account = clients.add(address, reset);
             tell(() -> begin(replica, headers, account));
@@ -215,7 +228,7 @@ public final class ForwardingService implements BindableService {
         /** The window of the peer port lets a whole request in, so it counts as queued from the start. */
         private void begin(ServedKeyspace replica, Metadata headers, MemoryAccount account) {
             long size = Integer.toUnsignedLong(origin.getRequestBytes());
-            var source = size > 0 ? RequestGate.Source.ANNOUNCED : RequestGate.Source.UNANNOUNCED;
+            var source = size > 0 ? RequestGate.Source.FORWARDED : RequestGate.Source.UNANNOUNCED;
             var gate = new RequestGate(account.open(), this::tell, () -> false, source);
             service = ChargedCall.start(this, headers, replica::start, gate, 1);
             if (size > 0) {

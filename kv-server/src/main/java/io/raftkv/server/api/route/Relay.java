@@ -53,6 +53,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     private final CallOrigin.Builder origin;
     private final CallOptions options;
     private final Forwarder.Search search;
+    private final Excuses excuses;
     private final ResponseMemory memory = ResponseMemory.current();
     private final boolean hasSingleAnswer;
 
@@ -80,10 +81,11 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     private CompletableFuture<?> passed = CompletableFuture.completedFuture(null);
 
     /** Prepares a call for the keyspace with this cluster id. */
-    Relay(ServerCall<Q, Object> client, Metadata headers, long clusterId, Forwarder.Search search) {
+    Relay(ServerCall<Q, Object> client, Metadata headers, long clusterId, Forwarder.Search search, Excuses excuses) {
         this.client = client;
         this.headers = headers;
         this.search = search;
+        this.excuses = excuses;
 
         this.hasSingleAnswer = client.getMethodDescriptor().getType().serverSendsOneMessage();
         this.origin = originOf(client, clusterId);
@@ -132,7 +134,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         passedOn.put(ForwardingService.ORIGIN, origin.build());
         var call = channel.newCall(ForwardingService.CALL, options);
         replica = call;
-        call.start(new Responses(), passedOn);
+        call.start(new Responses(channel), passedOn);
         call.request(1);
         early.forEach(call::sendMessage);
         if (isHalfClosed) {
@@ -237,6 +239,11 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
 
     /** From the other machine. */
     private final class Responses extends ClientCall.Listener<ByteString> {
+        private final ManagedChannel machine;
+
+        Responses(ManagedChannel machine) {
+            this.machine = machine;
+        }
 
         @Override
         public void onHeaders(Metadata accepted) {
@@ -306,6 +313,7 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
             }
             var room = memory.expect(bytes);
             if (!room.isDone()) {
+                excuses.add(machine, origin, room);
                 long mayFollow = hasSingleAnswer ? bytes - arrivedBytes : Forwarder.WINDOW_BYTES;
                 pause(arrivedBytes + Math.min(mayFollow, Forwarder.WINDOW_BYTES));
             }

@@ -1,0 +1,74 @@
+package io.raftkv.server.api.route;
+
+import io.grpc.Channel;
+import io.raftkv.server.proto.CallOrigin;
+import io.raftkv.server.proto.ExcuseRequest;
+import io.raftkv.server.proto.ForwardingGrpc;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Tells the machines that execute forwarded calls for which clients this machine waits for memory. They see only that a
+ * response is not read, and would take a healthy client for a suspended one. Thread-safe.
+ */
+final class Excuses {
+
+    /** Several fit into the patience of {@link ForwardedClients}. */
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    private record Wait(Channel machine, CallOrigin client) {}
+
+    private final Function<Duration, CompletableFuture<Void>> timer;
+
+    /** By the future that ends them. */
+    private final Map<CompletableFuture<?>, Wait> waits = new HashMap<>();
+
+    private boolean isDue;
+
+    Excuses(Function<Duration, CompletableFuture<Void>> timer) {
+        this.timer = timer;
+    }
+
+    /** A response of {@code machine} stays unread until {@code room} completes. */
+    synchronized void add(Channel machine, CallOrigin.Builder origin, CompletableFuture<?> room) {
+        var client = CallOrigin.newBuilder().setAddress(origin.getAddress()).setPort(origin.getPort());
+        waits.put(room, new Wait(machine, client.build()));
+        var unused = room.whenComplete((isGranted, failure) -> remove(room));
+        sendLater();
+    }
+
+    private synchronized void remove(CompletableFuture<?> room) {
+        waits.remove(room);
+    }
+
+    private synchronized void sendLater() {
+        if (!isDue && !waits.isEmpty()) {
+            isDue = true;
+            var unused = timer.apply(INTERVAL).thenRun(this::send);
+        }
+    }
+
+    /** Ignores the answers: a machine of an earlier release does not know the method. */
+    private void send() {
+        var byMachine = new HashMap<Channel, Set<CallOrigin>>();
+        synchronized (this) {
+            for (var wait : waits.values()) {
+                byMachine
+                        .computeIfAbsent(wait.machine(), first -> new LinkedHashSet<>())
+                        .add(wait.client());
+            }
+            isDue = false;
+            sendLater();
+        }
+        byMachine.forEach((machine, clients) -> {
+            var unused = ForwardingGrpc.newFutureStub(machine)
+                    .withDeadlineAfter(INTERVAL.multipliedBy(5))
+                    .excuse(ExcuseRequest.newBuilder().addAllClients(clients).build());
+        });
+    }
+}
