@@ -270,6 +270,9 @@ abstract class GrpcConnection extends ByteToMessageDecoder {
         sendWindow -= dataBytes;
     }
 
+    /** A frame with so many bytes of data has arrived. */
+    void noteReceived(int dataBytes) {}
+
     final void line(Stream stream) {
         add(stream, line);
     }

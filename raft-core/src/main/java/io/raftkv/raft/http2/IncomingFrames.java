@@ -30,6 +30,7 @@ final class IncomingFrames extends Http2FrameAdapter {
     @Override
     public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean isLast)
             throws Http2Exception {
+        connection.noteReceived(data.readableBytes());
         uncreditedBytes += data.readableBytes() + padding;
         if (uncreditedBytes >= connection.settings().connectionWindowBytes() / 2) {
             connection.answers().windowUpdate(0, uncreditedBytes);

@@ -183,6 +183,11 @@ final class ServerConnection extends GrpcConnection implements ServerStreams {
     }
 
     @Override
+    void noteReceived(int dataBytes) {
+        pings.onReceived(dataBytes);
+    }
+
+    @Override
     void onPing(long payload) throws Http2Exception {
         pings.onPing(payload);
     }

@@ -358,6 +358,22 @@ class ServerConnectionTest {
     }
 
     @Test
+    void clientWhoseOwnPingWouldWaitBehindItsDataHearsFromTheServer() {
+        call(1).call.request(1);
+        client.pass(ClientPings.BETWEEN_SIGNS_OF_LIFE);
+        client.data(1, framed(0, new byte[100]));
+        assertThat(client.frames(PING)).isEmpty();
+
+        client.data(1, framed(0, new byte[ClientPings.BYTES_PER_SIGN_OF_LIFE]));
+        client.data(1, framed(0, new byte[ClientPings.BYTES_PER_SIGN_OF_LIFE]));
+        assertThat(client.frames(PING)).hasSize(1);
+
+        client.pass(ClientPings.BETWEEN_SIGNS_OF_LIFE);
+        client.data(1, framed(0, new byte[100]));
+        assertThat(client.frames(PING)).hasSize(2);
+    }
+
+    @Test
     void clientThatNeverIntroducesItselfIsDisconnected() {
         try (var silent = new RawClient()) {
             silent.pass(Duration.ofSeconds(ServerConnection.INTRODUCTION_SECONDS));
