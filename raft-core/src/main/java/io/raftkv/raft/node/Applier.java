@@ -3,6 +3,7 @@ package io.raftkv.raft.node;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -131,6 +132,16 @@ final class Applier<R> implements LoopBody {
         loop.wake();
     }
 
+    /** Checks the result, because commands that were applied to the old state would make this server differ silently. */
+    static void install(StateMachine<?> stateMachine, long lastIncludedIndex) {
+        stateMachine.install(lastIncludedIndex);
+        long reached = Math.max(stateMachine.appliedIndex(), stateMachine.durableIndex());
+        if (reached < lastIncludedIndex) {
+            throw StorageException.lostData("the state machine was to install a snapshot up to entry "
+                    + lastIncludedIndex + ", but its state ends at entry " + reached);
+        }
+    }
+
     /**
      * Serves reads when their index is applied. If it is already, and this loop has nothing to do, the calling
      * consensus loop answers them, which avoids waking a thread. A state machine that has failed never finishes its
@@ -177,7 +188,7 @@ final class Applier<R> implements LoopBody {
                 case Install<R>(long lastIncludedIndex, var done) -> {
                     applyAsOne(gathered);
                     gathered.clear();
-                    stateMachine.install(lastIncludedIndex);
+                    install(stateMachine, lastIncludedIndex);
                     appliedIndex = lastIncludedIndex;
                     isInstalling = false;
                     done.run();

@@ -6,6 +6,7 @@ import io.raftkv.raft.core.Log;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.RaftConfig;
+import io.raftkv.raft.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,11 +61,23 @@ final class ApplyQueue<R> {
      */
     static long appliedIndex(StateMachine<?> stateMachine, PersistentState state) {
         long logStart = state.snapshot().lastIncluded().index();
-        if (stateMachine.appliedIndex() < logStart) {
-            stateMachine.install(logStart);
-            return logStart;
+        long appliedIndex = stateMachine.appliedIndex();
+        if (appliedIndex >= logStart) {
+            return appliedIndex;
         }
-        return stateMachine.appliedIndex();
+        try {
+            Applier.install(stateMachine, logStart);
+        } catch (StorageException failed) {
+            if (failed.isLostData() || failed.getClass() != StorageException.class) {
+                throw failed; // it has its own advice
+            }
+            throw new StorageException(
+                    "the state ends at entry " + appliedIndex + ", the log begins after entry " + logStart
+                            + ", and no snapshot could be installed between them (if the state was deleted or replaced,"
+                            + " see 'A lost disk' in raft-core/docs/membership.md): " + failed.getMessage(),
+                    failed);
+        }
+        return logStart;
     }
 
     /**

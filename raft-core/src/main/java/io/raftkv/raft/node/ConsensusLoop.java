@@ -236,8 +236,8 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
         requests.stop(reason); // before the loops that wait for the state machine, which may block
         snapshots.loop().close();
         applier.loop().close();
-        snapshots.stop();
         applier.stop();
+        snapshots.stop(); // last, because closing a snapshot of the state machine may throw
     }
 
     // Called by the log writer.

@@ -188,7 +188,7 @@ final class PendingProposals<R> {
     /** The node stops, or was removed. */
     void stop(RaftException.Stopped reason) {
         for (Pending<R> next : handed.values()) {
-            fail(next, new RaftException.OutcomeUnknown(reason.getMessage() + " before the proposal was answered"));
+            fail(next, new RaftException.OutcomeUnknown("the proposal was not answered: " + reason.getMessage()));
         }
         for (Pending<R> next : held) {
             fail(next, reason);

@@ -372,9 +372,10 @@ public final class RaftNode<R> implements AutoCloseable {
     private void closeParts() {
         try {
             environment.transport().close();
-            consensus.close(stopped());
             metrics.removeGauges();
-            storage.close();
+            try (storage) {
+                consensus.close(stopped());
+            }
         } finally {
             closed.countDown();
             consensus.participation().stop(stopped()); // last, because a dependent action may call this method

@@ -27,9 +27,9 @@ import java.util.function.IntPredicate;
 public interface StateMachine<R> {
 
     /**
-     * The index of the last command whose effects the state contains, 0 if none. Called once, before all other methods,
-     * by the thread that starts the node. A state that is stored on disk must include this index in the same atomic
-     * write (known bug applied-index-apart).
+     * The index of the last command whose effects the state contains, 0 if none. Called before all other methods by
+     * the thread that starts the node, and after each {@link #install} by the same thread as that. A state that is stored
+     * on disk must include this index in the same atomic write (known bug applied-index-apart).
      */
     long appliedIndex();
 
@@ -90,7 +90,7 @@ public interface StateMachine<R> {
     /**
      * Replaces the state atomically by the snapshot that was {@linkplain SnapshotReceiver#complete completed} last.
      * After a crash, either the old or the new state is there. Also called when the node starts, if it stopped before
-     * this was done.
+     * this was done. If the state has not reached the index afterwards, the node stops.
      *
      * @param lastIncludedIndex the snapshot's {@link SnapshotManifest#lastIncludedIndex()}, which becomes the {@link
      *     #appliedIndex()}
