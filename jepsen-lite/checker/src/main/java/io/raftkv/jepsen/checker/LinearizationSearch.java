@@ -1,5 +1,7 @@
 package io.raftkv.jepsen.checker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftkv.jepsen.history.Operation;
 import io.raftkv.jepsen.model.Action;
 import java.util.ArrayList;
@@ -87,7 +89,13 @@ final class LinearizationSearch<S> {
 
     private Linearizability run() {
         try {
-            return search();
+            Linearizability verdict = search();
+            if (states.haveChanged()) {
+                throw new IllegalStateException(
+                        "the model " + partition.model.name()
+                                + " has changed a state in place, so no verdict would hold; let each action return a new state");
+            }
+            return verdict;
         } catch (OutOfMemoryError e) {
             return new Linearizability.Unknown("out of memory: more than this JVM may use");
         } finally {
@@ -96,7 +104,7 @@ final class LinearizationSearch<S> {
     }
 
     private Linearizability search() {
-        stateNumbers[0] = numberOf(partition.model.initialState());
+        stateNumbers[0] = numberOf(requireNonNull(partition.model.initialState(), "the initialState() of the model"));
         int depth = arrive(0) ? 0 : -1;
         for (int steps = 0; depth >= 0; steps++) {
             if (places[depth] == partition.completed.size()) {

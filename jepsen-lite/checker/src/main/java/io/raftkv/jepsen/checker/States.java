@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.checker;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ final class States<S> {
         hashes[size] = hash;
         states[size] = state;
         return size++;
+    }
+
+    /** Whether a state has another hash code than when it was numbered, so that it is not immutable. */
+    boolean haveChanged() {
+        return IntStream.range(0, size).anyMatch(number -> spread(get(number).hashCode()) != hashes[number]);
     }
 
     private void grow() {

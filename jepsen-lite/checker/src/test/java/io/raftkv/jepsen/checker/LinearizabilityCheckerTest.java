@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.jepsen.history.Event;
 import io.raftkv.jepsen.history.EventType;
@@ -210,6 +211,32 @@ class LinearizabilityCheckerTest {
     private static void read(List<Event> events, Object answer) {
         events.add(new Event(-1, 1000, EventType.INVOKE, "read", null, null, null));
         events.add(new Event(-1, 1000, EventType.OK, "read", null, answer, null));
+    }
+
+    @Test
+    void modelThatChangesAStateInPlaceGetsNoVerdict() {
+        var model = new Model<List<Object>>() {
+            @Override
+            public String name() {
+                return "careless";
+            }
+
+            @Override
+            public List<Object> initialState() {
+                return new ArrayList<>();
+            }
+
+            @Override
+            public Action<List<Object>> action(Operation operation) {
+                return state -> {
+                    state.add(operation);
+                    return state;
+                };
+            }
+        };
+
+        assertThatThrownBy(() -> judge(model, RandomHistories.of("queue", new Random(1), 8)))
+                .hasMessageContaining("the model careless has changed a state");
     }
 
     private static Linearizability judge(Model<?> model, History history) throws UnsuitableEventException {
