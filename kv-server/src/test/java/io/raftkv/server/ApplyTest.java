@@ -327,6 +327,8 @@ class ApplyTest {
     @Test
     void watchCorrectsTheClusterAndIgnoresHalfAFile() {
         var reactions = new ArrayDeque<Runnable>(List.of(
+                () -> write("roles: [{name: a}]"),
+                () -> {},
                 () -> {},
                 () -> client.auth().deleteRole("a"),
                 () -> write("roles: ["),
@@ -339,17 +341,33 @@ class ApplyTest {
             Objects.requireNonNullElse(reactions.poll(), () -> {}).run();
         };
 
-        assertThat(apply("roles: [{name: a}]", "--watch", "--interval=0.001s")).isEqualTo(KILLED);
+        assertThat(apply("roles: [{name: half}]", "--watch", "--interval=0.001s"))
+                .isEqualTo(KILLED);
 
         assertThat(lines)
                 .map(line -> line.replaceFirst("^\\S+Z ", "").replaceFirst(".*(not valid YAML).*", "$1"))
                 .containsExactly(
+                        "the file counts if it stays the same for one round",
+                        "the file has changed",
                         "add role a",
                         "as declared",
                         "add role a",
                         "not valid YAML",
                         "the file has changed",
                         "add role b");
+    }
+
+    @Test
+    void watchDoesNotPrintAStepThatIsLeftLikeOneThatIsDone() {
+        onLine = () -> {
+            if (lines.size() == 2) {
+                throw new CancellationException();
+            }
+        };
+
+        apply("quota-backend-bytes: " + 2 * QUOTA, "--watch", "--interval=0.001s");
+
+        assertThat(lines.getLast()).contains("Z not as declared: ", "--quota-backend-bytes");
     }
 
     private void raise(AlarmType type, long member) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -45,6 +46,8 @@ public final class ApplyCommand implements Callable<Integer> {
 
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration MAX_DRAIN = Duration.ofMinutes(30);
+    private static final Duration MAX_FIRST_ROUND = Duration.ofSeconds(10);
+    private static final String NOT_DONE = "not as declared: ";
 
     private final Supplier<List<Endpoint>> endpoints;
     private final Connector connector;
@@ -127,7 +130,7 @@ public final class ApplyCommand implements Callable<Integer> {
             throws InterruptedException {
         var run = new Reconciler(() -> cluster.plan(declared), this::print);
         var left = run.run(patience);
-        left.forEach(line -> complain("not as declared: " + line));
+        left.forEach(line -> complain(NOT_DONE + line));
         if (left.isEmpty()) {
             int changes = run.changes();
             print(
@@ -138,17 +141,20 @@ public final class ApplyCommand implements Callable<Integer> {
         return left.isEmpty() ? 0 : 1;
     }
 
-    /** A changed file counts only if it is the same a round later, because half a file would delete the other half. */
+    /** A file counts only if it is the same a round later, because half a file would delete the other half. */
     private int watch(ManagedCluster cluster, Declaration first) throws InterruptedException {
         Consumer<String> progress = this::printWithTime;
         Declaration before = first;
         List<String> reported = null;
+        progress.accept("the file counts if it stays the same for one round");
+        Thread.sleep(Collections.min(List.of(interval, MAX_FIRST_ROUND)));
         while (true) {
             List<String> state;
             try {
                 Declaration declared = read();
                 state = declared.equals(before)
-                        ? new Reconciler(() -> cluster.plan(declared), progress).run(() -> false)
+                        ? new Reconciler(() -> cluster.plan(declared), progress)
+                                .run(() -> false).stream().map(NOT_DONE::concat).toList()
                         : List.of("the file has changed");
                 before = declared;
             } catch (ParameterException unusable) {
