@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,10 +17,14 @@ import java.util.List;
 /** The snapshots in a directory whose names begin with a prefix and end with {@code .db}, and the backups that end with {@code .backup}. */
 record OldSnapshots(Path directory, String prefix) {
 
+    /** A file server dates the files by its own clock. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
+
     private record Snapshot(Path file, long written) {}
 
     /**
-     * Deletes all but the newest ones.
+     * Deletes all but the newest ones. Those that are dated in the future stay and do not count: a clock was wrong, and
+     * they would displace every new one.
      *
      * @return the deleted files
      * @throws BackupException also if the directory is itself a backup, whose snapshots are of different keyspaces
@@ -33,7 +39,9 @@ record OldSnapshots(Path directory, String prefix) {
             for (var file : files.filter(this::isSnapshot).toList()) {
                 snapshots.add(new Snapshot(file, Files.getLastModifiedTime(file).toMillis()));
             }
+            long latest = Instant.now().plus(CLOCK_TOLERANCE).toEpochMilli();
             var old = snapshots.stream()
+                    .filter(snapshot -> snapshot.written() <= latest)
                     .sorted(Comparator.comparingLong(Snapshot::written)
                             .thenComparing(Snapshot::file)
                             .reversed())

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +26,17 @@ class OldSnapshotsTest {
 
         assertThat(new OldSnapshots(directory, "kv-").prune(2)).containsExactly(directory.resolve("kv-c.db"));
         assertThat(directory.toFile().list()).hasSize(4).doesNotContain("kv-c.db");
+    }
+
+    @Test
+    void snapshotsFromAClockThatWasAheadDoNotDisplaceNewOnes(@TempDir Path directory) throws Exception {
+        for (int days : List.of(-2, -1, 0, 40, 41)) {
+            Files.setLastModifiedTime(
+                    Files.createFile(directory.resolve(days + ".db")),
+                    FileTime.from(Instant.now().plus(Duration.ofDays(days))));
+        }
+
+        assertThat(new OldSnapshots(directory, "").prune(2)).containsExactly(directory.resolve("-2.db"));
     }
 
     @Test
