@@ -102,7 +102,12 @@ final class ServerLog {
                     "first find out which side has the original data; see 'A second bootstrap' in kv-server/docs/recovery.md"),
             new Rule(
                     Problem.CERTIFICATE_INVALID,
-                    "^the certificate .* (expired on|is not valid before) ",
+                    "^the certificate .* is not valid before ",
+                    "has a certificate that is not valid yet",
+                    "check the clocks of that machine and of the one that signed the certificate"),
+            new Rule(
+                    Problem.CERTIFICATE_INVALID,
+                    "^the certificate .* expired on ",
                     "has a certificate that is not valid",
                     "unless you have done so since, sign a new one and replace the files"),
             new Rule(

@@ -33,6 +33,14 @@ class ServerLogTest {
     }
 
     @Test
+    void aCertificateThatIsNotValidYetPointsToTheClock() {
+        var log = new ServerLog("n1.log");
+        log.read(line("WARN", "the certificate c (--cert-file) is not valid before 2031-01-01 and is refused"));
+
+        assertThat(log.findings()).singleElement().asString().contains("check the clocks");
+    }
+
+    @Test
     void aFailureDuringTheStartIsReportedAlthoughTheStartIsLoggedAfterIt() {
         var cause = "cause=asked to delete entries from 6, but they are committed up to 10";
 
