@@ -107,6 +107,11 @@ public final class Backups {
         return new Log(answer.getReplica(), answer.getLastIndex(), answer.getAppliedIndex(), answer.getTerm());
     }
 
+    /** Whether the replica at this endpoint has the alarm CORRUPT. False if its release does not say. */
+    public boolean isCorrupt(Endpoint endpoint, String keyspace) {
+        return askForLog(endpoint, keyspace, 0).getCorrupt();
+    }
+
     /**
      * The random numbers that the initial members of the cluster drew at its bootstrap, by their ids, as far as the member at
      * this endpoint knows them; and under 0, a hash of those members. If two members have different numbers under a key, they come

@@ -55,7 +55,7 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
         try (var client = kvctl().connectToFirstKeyspace()) {
             var status = client.keyspaces().status(name);
             client.backups().dryRun(target);
-            Survivor best = best(survivors(client, status));
+            Survivor best = best(withoutCorrupt(survivors(client, status)));
             new KeyspaceOutput(kvctl(), Style.SIMPLE)
                     .steps(List.of(name + ": take the log on " + best.machine() + ", up to entry "
                             + best.log().lastIndex() + "; "
@@ -127,6 +127,28 @@ final class KeyspaceRecoverCommand extends Subcommand implements Callable<Intege
         }
         throw new LostException(
                 "cannot reach the replica on " + replica.machine() + reason + "; add its machine to --endpoints");
+    }
+
+    /** A replica with the alarm CORRUPT counts only if no other has data. */
+    private List<Survivor> withoutCorrupt(List<Survivor> survivors) {
+        var corrupt = survivors.stream().filter(this::isCorrupt).toList();
+        var sound = survivors.stream()
+                .filter(each -> !corrupt.contains(each) && each.log().lastIndex() > 0)
+                .toList();
+        for (Survivor each : corrupt) {
+            err().println("WARNING: the replica on " + Escapes.of(each.machine()) + " has the alarm CORRUPT, so "
+                    + (sound.isEmpty()
+                            ? "its data is probably wrong; prefer a backup"
+                            : "it is left out, with its log up to entry "
+                                    + each.log().lastIndex()));
+        }
+        return sound.isEmpty() ? survivors : sound;
+    }
+
+    private boolean isCorrupt(Survivor survivor) {
+        try (var direct = connect(survivor.endpoint())) {
+            return direct.backups().isCorrupt(survivor.endpoint(), name);
+        }
     }
 
     /** The most up-to-date log, of those that have every entry which a survivor knows to be committed. */

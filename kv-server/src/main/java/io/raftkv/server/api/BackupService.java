@@ -71,6 +71,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
                         .setLastIndex(status.lastLogIndex())
                         .setAppliedIndex(status.appliedIndex())
                         .setTerm(entries.isEmpty() ? 0 : entries.getFirst().term())
+                        .setCorrupt(maintenance.isCorrupt())
                         .putAllNonces(nonces.get())
                         .build(),
                 observer);

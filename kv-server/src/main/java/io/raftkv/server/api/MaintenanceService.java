@@ -206,9 +206,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     /** A backup of wrong data would replace a good one. Without a majority, it may be all that is left, and is marked as stale. */
     private void requireSoundData() throws KvException {
-        if (store.alarms().has(node.status().self(), AlarmType.CORRUPT)) {
+        if (isCorrupt()) {
             throw new KvException(KvError.CORRUPT);
         }
+    }
+
+    boolean isCorrupt() {
+        return store.alarms().has(node.status().self(), AlarmType.CORRUPT);
     }
 
     /** Checks a caller against the users at the end of this member's log, or against those that its leader confirms. */
