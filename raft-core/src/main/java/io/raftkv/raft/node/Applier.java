@@ -135,7 +135,11 @@ final class Applier<R> implements LoopBody {
     /** Checks the result, because commands that were applied to the old state would make this server differ silently. */
     static void install(StateMachine<?> stateMachine, long lastIncludedIndex) {
         stateMachine.install(lastIncludedIndex);
-        long reached = Math.max(stateMachine.appliedIndex(), stateMachine.durableIndex());
+        if (stateMachine.appliedIndex() >= lastIncludedIndex) {
+            return;
+        }
+        stateMachine.persist(); // it may know its applied index only at the start
+        long reached = stateMachine.durableIndex();
         if (reached < lastIncludedIndex) {
             throw StorageException.lostData("the state machine was to install a snapshot up to entry "
                     + lastIncludedIndex + ", but its state ends at entry " + reached);

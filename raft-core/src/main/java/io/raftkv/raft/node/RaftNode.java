@@ -372,11 +372,11 @@ public final class RaftNode<R> implements AutoCloseable {
     private void closeParts() {
         try {
             environment.transport().close();
-            metrics.removeGauges();
             try (storage) {
                 consensus.close(stopped());
             }
         } finally {
+            metrics.removeGauges();
             closed.countDown();
             consensus.participation().stop(stopped()); // last, because a dependent action may call this method
         }

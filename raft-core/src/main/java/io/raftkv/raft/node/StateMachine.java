@@ -90,7 +90,8 @@ public interface StateMachine<R> {
     /**
      * Replaces the state atomically by the snapshot that was {@linkplain SnapshotReceiver#complete completed} last.
      * After a crash, either the old or the new state is there. Also called when the node starts, if it stopped before
-     * this was done. If the state has not reached the index afterwards, the node stops.
+     * this was done. If {@link #appliedIndex} is lower afterwards, the same thread calls {@link #persist}, and the node
+     * stops unless {@link #durableIndex} has then reached the index.
      *
      * @param lastIncludedIndex the snapshot's {@link SnapshotManifest#lastIncludedIndex()}, which becomes the {@link
      *     #appliedIndex()}

@@ -58,6 +58,16 @@ class LostStateTest {
                 .hasMessageContainingAll("state ends at entry 0", "log begins after", "no such file", "A lost disk");
     }
 
+    @Test
+    void stateMachineMayReportAnInstalledSnapshotOnlyAfterPersist() {
+        var stateMachine = new Forgetful(() -> {});
+        stateMachine.indexAfterPersist = 5;
+
+        Applier.install(stateMachine, 5);
+
+        assertThatThrownBy(() -> Applier.install(stateMachine, 6)).hasMessageContaining("its state ends at entry 5");
+    }
+
     private RaftNode<Long> start(StateMachine<Long> stateMachine) {
         var raft = RaftConfig.of(1, Configuration.of(new TreeMap<>(Map.of(1L, ""))))
                 .withRetainedEntries(0);
@@ -72,6 +82,7 @@ class LostStateTest {
     private static final class Forgetful implements StateMachine<Long> {
         private final Runnable onInstall;
         private volatile long appliedIndex;
+        private long indexAfterPersist;
 
         Forgetful(Runnable onInstall) {
             this.onInstall = onInstall;
@@ -94,7 +105,9 @@ class LostStateTest {
         }
 
         @Override
-        public void persist() {}
+        public void persist() {
+            appliedIndex = Math.max(appliedIndex, indexAfterPersist);
+        }
 
         @Override
         public Snapshot snapshot() {
