@@ -347,7 +347,7 @@ class ApplyTest {
         assertThat(lines)
                 .map(line -> line.replaceFirst("^\\S+Z ", "").replaceFirst(".*(not valid YAML).*", "$1"))
                 .containsExactly(
-                        "the file counts if it stays the same for one round",
+                        "the file counts if it is still the same in the next round",
                         "the file has changed",
                         "add role a",
                         "as declared",

@@ -31,7 +31,11 @@ public final class MemoryAccount {
             boolean mayBorrow,
             long since,
             long maxNanos,
-            CompletableFuture<Boolean> answer) {}
+            CompletableFuture<Boolean> answer) {
+        boolean isLate(long now) {
+            return now - since >= maxNanos;
+        }
+    }
 
     private final MemoryBudget budget;
     private final String client;
@@ -52,6 +56,10 @@ public final class MemoryAccount {
     private final Queue<Waiter> small = new ArrayDeque<>(0);
 
     private final Queue<Waiter> large = new ArrayDeque<>(0);
+
+    /** The calls of these lines that may get a loan. For that, they need not wait for the calls before them. */
+    private final Queue<Waiter> borrowers = new ArrayDeque<>(0);
+
     private long granted;
     private long queued;
 
@@ -119,9 +127,9 @@ public final class MemoryAccount {
         budget.count(moreGranted, moreQueued);
     }
 
-    /** One loan at a time, so that a greedy client does not get them all. */
+    /** One large loan at a time, so that a greedy client does not get them all. */
     boolean mayBorrow(long bytes) {
-        return borrowed == 0 && budget.mayLend(bytes);
+        return borrowed <= MemoryBudget.MODEST_BYTES && budget.mayLend(bytes);
     }
 
     void borrow(long bytes) {
@@ -139,6 +147,9 @@ public final class MemoryAccount {
     void await(Waiter waiter) {
         boolean hasBegun = waiter.charge().grantedBytes() > Charge.TINY_BYTES;
         (hasBegun ? begun : waiter.bytes() <= MemoryBudget.MODEST_BYTES ? small : large).add(waiter);
+        if (waiter.mayBorrow()) {
+            borrowers.add(waiter);
+        }
         budget.await(this);
         if (hasBegun || waiter.mayBorrow()) {
             budget.grantSoon();
@@ -159,7 +170,20 @@ public final class MemoryAccount {
 
     /** Grants memory to the next call if it fits, and adds the action that tells it. */
     boolean grantNext(List<Runnable> answers) {
-        return grantNext(begun, answers) || grantNext(small, answers) || grantNext(large, answers);
+        return grantNext(begun, answers)
+                || grantNext(small, answers)
+                || grantNext(large, answers)
+                || lendToNext(answers);
+    }
+
+    private boolean lendToNext(List<Runnable> answers) {
+        var waiter = next(borrowers);
+        if (waiter == null || !waiter.charge().tryBorrow(waiter.bytes())) {
+            return false;
+        }
+        List.of(borrowers, begun, small, large).forEach(line -> line.remove(waiter));
+        answers.add(() -> waiter.answer().complete(true));
+        return true;
     }
 
     private boolean grantNext(Queue<Waiter> line, List<Runnable> answers) {
@@ -171,11 +195,13 @@ public final class MemoryAccount {
         long exempt = waiter.equals(begun.peek())
                 ? begun.stream().mapToLong(each -> each.charge().grantedBytes()).sum()
                 : waiter.charge().grantedBytes();
-        if (!waiter.charge().tryAcquireBesides(waiter.bytes(), granted - exempt)
-                && !(waiter.mayBorrow() && waiter.charge().tryBorrow(waiter.bytes()))) {
+        if (!waiter.charge().tryAcquireBesides(waiter.bytes(), granted - exempt)) {
             return false;
         }
         line.remove();
+        if (waiter.mayBorrow()) {
+            borrowers.remove(waiter);
+        }
         answers.add(() -> waiter.answer().complete(true));
         return true;
     }
@@ -189,9 +215,10 @@ public final class MemoryAccount {
 
     /** Adds the actions that refuse the calls which have waited too long. Forgets those that have ended. */
     void expire(long now, List<Runnable> answers) {
+        borrowers.removeIf(waiter -> waiter.isLate(now) || waiter.charge().isClosed());
         for (var line : List.of(begun, small, large)) {
             line.removeIf(waiter -> {
-                boolean isLate = now - waiter.since() >= waiter.maxNanos();
+                boolean isLate = waiter.isLate(now);
                 if (isLate) {
                     answers.add(() -> waiter.answer().complete(false));
                 }

@@ -315,6 +315,22 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void messageOfAPeerBorrowsAlthoughAnEarlierCallOfItsConnectionWaits() {
+        var large = connect("large").open();
+        assertThat(large.tryAcquire(LIMIT - LIMIT / 16)).isTrue();
+        var client = connect("client");
+        var put = client.open().acquire(MIB, Charge.NO_TIMEOUT);
+        var response = client.open().acquireForPeer(MIB, Charge.NO_TIMEOUT);
+        var next = client.open().acquireForPeer(MIB, Charge.NO_TIMEOUT);
+        time.runPendingTasks();
+        assertThat(List.of(put, response, next)).map(CompletableFuture::isDone).containsExactly(false, true, false);
+
+        large.close();
+        time.runPendingTasks();
+        assertThat(budget.usedBytes()).as("each call got its memory once").isEqualTo(3 * MIB);
+    }
+
+    @Test
     void closedChargeTakesNothingMore() {
         var charge = unread("client", MIB);
         charge.close();

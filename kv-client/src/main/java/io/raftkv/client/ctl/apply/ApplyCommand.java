@@ -146,7 +146,7 @@ public final class ApplyCommand implements Callable<Integer> {
         Consumer<String> progress = this::printWithTime;
         Declaration before = first;
         List<String> reported = null;
-        progress.accept("the file counts if it stays the same for one round");
+        progress.accept("the file counts if it is still the same in the next round");
         Thread.sleep(Collections.min(List.of(interval, MAX_FIRST_ROUND)));
         while (true) {
             List<String> state;

@@ -114,7 +114,11 @@ final class SnapshotFileCommand implements Runnable {
                     "Deletes all but the newest snapshots in a directory. Their names end with .db, or .backup for those with all keyspaces.")
     int prune(
             @Parameters(paramLabel = "DIR", description = "The directory.") Path directory,
-            @Option(names = "--keep", required = true, paramLabel = "N", description = "How many snapshots to keep.")
+            @Option(
+                            names = "--keep",
+                            required = true,
+                            paramLabel = "N",
+                            description = "How many snapshots to keep, besides those that are dated in the future.")
                     int keep,
             @Option(
                             names = "--prefix",
