@@ -10,6 +10,9 @@ import java.nio.ByteBuffer;
  * Sends one snapshot to one server. It offers the snapshot, continues from the offset in the server's answer, and keeps
  * a window of unacknowledged bytes. If it receives no answer for a while, it offers the snapshot again and resumes from
  * the last acknowledged byte.
+ *
+ * <p>On a slow link, silence does not mean loss. The offer then waits behind the chunks, so nothing is sent again as long
+ * as their acknowledgements arrive.
  */
 final class OutgoingSnapshot {
 
@@ -45,6 +48,9 @@ final class OutgoingSnapshot {
      * after that, only when no answer arrives for a while.
      */
     private long askedAgainFor = -1;
+
+    /** Whether a chunk was acknowledged after the snapshot had been offered again. */
+    private boolean isLate;
 
     private long lastProgress;
     private long retryAt;
@@ -91,7 +97,7 @@ final class OutgoingSnapshot {
 
     private void offer(long now) {
         state = State.OFFERED;
-        retryAt = now + config.giveUpAfter().toNanos() / RETRIES_BEFORE_GIVING_UP;
+        retryAt = now + retryNanos();
         transport.send(new SnapshotPart.Offer(request, snapshot.manifest()));
     }
 
@@ -100,8 +106,11 @@ final class OutgoingSnapshot {
         if (state == State.DECLINED || hasEnded() || offset > totalBytes) {
             return;
         }
-        if (state == State.OFFERED) {
+        if (state == State.OFFERED && acknowledged < offset && offset < sent) {
+            noteLateProgress(offset, now);
+        } else if (state == State.OFFERED) {
             sent = offset;
+            askedAgainFor = offset; // the answers to further offers may follow
             advance(offset, now);
         } else if (offset > acknowledged) {
             advance(offset, now);
@@ -111,11 +120,30 @@ final class OutgoingSnapshot {
         }
     }
 
+    /** The rest is late or lost. A second such answer shows that it is late, and then more offers would only pile up. */
+    private void noteLateProgress(long offset, long now) {
+        if (isLate) {
+            retryAt = now
+                    + Math.clamp(
+                            2 * (now - lastProgress),
+                            retryNanos(),
+                            config.giveUpAfter().toNanos());
+        }
+        isLate = true;
+        acknowledged = offset;
+        lastProgress = now;
+    }
+
+    private long retryNanos() {
+        return config.giveUpAfter().toNanos() / RETRIES_BEFORE_GIVING_UP;
+    }
+
     private void advance(long offset, long now) {
+        isLate = false;
         state = offset == totalBytes ? State.COMPLETE : State.SENDING;
         acknowledged = offset;
         lastProgress = now;
-        retryAt = now + config.giveUpAfter().toNanos() / RETRIES_BEFORE_GIVING_UP;
+        retryAt = now + retryNanos();
     }
 
     void declined(long now) {
