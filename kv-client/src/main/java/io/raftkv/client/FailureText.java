@@ -19,7 +19,8 @@ final class FailureText {
 
     /** gRPC's description, and the operating system's reason if a connection failed. */
     static String of(Status failure) {
-        if (failure.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        if (failure.getCode() == Status.Code.DEADLINE_EXCEEDED
+                && !String.valueOf(failure.getDescription()).startsWith("etcdserver: ")) {
             return "no response in time"; // gRPC's description lists how the time was spent, in nanoseconds
         }
         var text = new StringBuilder(failure.getCode().name());
