@@ -5,9 +5,10 @@ import io.raftkv.server.proto.CallOrigin;
 import io.raftkv.server.proto.ExcuseRequest;
 import io.raftkv.server.proto.ForwardingGrpc;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -21,12 +22,10 @@ final class Excuses {
     /** Several fit into the patience of {@link ForwardedClients}. */
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    private record Wait(Channel machine, CallOrigin client) {}
+    private record Wait(Channel machine, CallOrigin client, CompletableFuture<?> room) {}
 
     private final Function<Duration, CompletableFuture<Void>> timer;
-
-    /** By the future that ends them. */
-    private final Map<CompletableFuture<?>, Wait> waits = new HashMap<>();
+    private final List<Wait> waits = new ArrayList<>();
 
     private boolean isDue;
 
@@ -37,13 +36,8 @@ final class Excuses {
     /** A response of {@code machine} stays unread until {@code room} completes. */
     synchronized void add(Channel machine, CallOrigin.Builder origin, CompletableFuture<?> room) {
         var client = CallOrigin.newBuilder().setAddress(origin.getAddress()).setPort(origin.getPort());
-        waits.put(room, new Wait(machine, client.build()));
-        var unused = room.whenComplete((isGranted, failure) -> remove(room));
+        waits.add(new Wait(machine, client.build(), room));
         sendLater();
-    }
-
-    private synchronized void remove(CompletableFuture<?> room) {
-        waits.remove(room);
     }
 
     private synchronized void sendLater() {
@@ -57,7 +51,8 @@ final class Excuses {
     private void send() {
         var byMachine = new HashMap<Channel, Set<CallOrigin>>();
         synchronized (this) {
-            for (var wait : waits.values()) {
+            waits.removeIf(wait -> wait.room().isDone());
+            for (var wait : waits) {
                 byMachine
                         .computeIfAbsent(wait.machine(), first -> new LinkedHashSet<>())
                         .add(wait.client());
