@@ -73,7 +73,7 @@ class QuotaTest {
             }
             // Letters need six bits, so the store may have compressed each value to three quarters of its size.
             assertThat(written).isBetween((int) (QUOTA / VALUE_BYTES / 2), (int) (QUOTA / VALUE_BYTES * 4 / 3));
-            assertThat(etcdctl("", all, "alarm", "list")).containsPattern("^memberID:\\d+ alarm:NOSPACE");
+            assertThat(etcdctl("", all, "alarm", "list")).containsPattern("^memberID:\\d+ +alarm:NOSPACE");
             for (var place : places) {
                 assertThat(put(place.endpoint().toString())).contains(REFUSAL);
             }
@@ -143,9 +143,7 @@ class QuotaTest {
             throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("etcdctl", "--command-timeout=30s", "--endpoints=" + endpoints));
         command.addAll(List.of(arguments));
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("ETCDCTL_API", "3");
-        var process = builder.start();
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (var stdin = process.getOutputStream()) {
             stdin.write(input.getBytes(StandardCharsets.UTF_8));
         }
