@@ -277,7 +277,8 @@ final class SystemServers implements ServerProcesses, AutoCloseable {
                 asked.put(
                         id,
                         CompletableFuture.supplyAsync(
-                                () -> denial("leader", leader, id, LEADER_PATIENCE), Thread::startVirtualThread));
+                                () -> denial("leader", leader, id, LEADER_PATIENCE),
+                                Thread.ofPlatform().daemon()::start));
             }
         }
         var denials = new TreeMap<Long, String>();

@@ -29,7 +29,9 @@ final class EndpointHealthCheck {
 
     /** Checks all endpoints at the same time, so an unreachable one delays the result by one timeout only. */
     List<EndpointHealth> of(List<Endpoint> endpoints) {
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        // Virtual threads that all load classes can deadlock on their carriers.
+        try (var threads =
+                Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory())) {
             var checks =
                     endpoints.stream().map(endpoint -> start(endpoint, threads)).toList();
             return checks.stream().map(CompletableFuture::join).toList();

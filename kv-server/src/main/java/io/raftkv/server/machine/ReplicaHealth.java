@@ -94,7 +94,9 @@ public final class ReplicaHealth implements ReplicaSurvey {
         var questions = machines.stream()
                 .map(id -> id == machine.identity().memberId()
                         ? askHere(confirm, states)
-                        : CompletableFuture.runAsync(() -> askPeer(id, confirm, states), Thread::startVirtualThread))
+                        : CompletableFuture.runAsync(
+                                () -> askPeer(id, confirm, states),
+                                Thread.ofPlatform().daemon()::start))
                 .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(questions).thenApply(all -> states);
     }

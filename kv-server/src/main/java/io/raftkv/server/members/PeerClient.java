@@ -126,6 +126,10 @@ public final class PeerClient {
         return answers;
     }
 
+    /**
+     * Not on virtual threads. Those that load a class are pinned, and if they hold all carriers, the one that is next for
+     * a monitor never runs: with JDK 25 on two cores, a start could hang for ever.
+     */
     private static <A> Map<Url, A> askAll(Collection<Url> urls, Function<Url, @Nullable A> question) {
         var asked = new LinkedHashMap<Url, CompletableFuture<@Nullable A>>();
         for (var url : urls) {
@@ -133,7 +137,7 @@ public final class PeerClient {
                     url,
                     CompletableFuture.supplyAsync(
                             () -> question.apply(url),
-                            task -> Thread.ofVirtual().name("survey").start(task)));
+                            task -> Thread.ofPlatform().daemon().name("survey").start(task)));
         }
         var answers = new LinkedHashMap<Url, A>();
         asked.forEach((url, future) -> {

@@ -79,7 +79,9 @@ public final class Survey {
 
     /** Servers that hang then delay the result by the timeouts of only one. */
     private static void atOnce(List<Visit> some, Consumer<Visit> action) {
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        // Virtual threads that all load classes can deadlock on their carriers.
+        try (var threads =
+                Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory())) {
             some.stream()
                     .map(visit -> CompletableFuture.runAsync(() -> action.accept(visit), threads))
                     .toList()
