@@ -48,7 +48,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A message of a forwarded call occupies one machine until the other has room for it. Two machines that forward to
  * each other could so fill their budgets, and wait for ever. Such a message therefore gets a <em>loan</em> if it does
- * not fit: memory from another sixteenth, beyond the budget, which nothing else can take. A larger message gets none.
+ * not fit: memory from another sixteenth, beyond the budget, which nothing else can take. A message that needs
+ * more than this sixteenth gets none.
  *
  * <p>What does not fit waits. Memory that only a client can free, by reading or by finishing a request, is taken back by
  * closing its connection.

@@ -18,9 +18,10 @@ import java.util.function.IntPredicate;
  * no further. For a state that fits in memory, {@link InMemoryStateMachine} does all of this.
  *
  * <p>Two loops of the node call it. The applier calls {@link #apply} and {@link #install}. The snapshot loop calls
- * {@link #persist}, {@link #snapshot} and {@link #receive}, possibly while the applier is applying. No method is called
- * twice at the same time. If one throws, the node stops, because a state machine that skipped a command would differ
- * from the others for ever. The one exception is a {@link StorageException.NoSpace} where it is listed.
+ * {@link #persist}, {@link #snapshot} and {@link #receive}, possibly while the applier is applying; {@link #install}
+ * names the one other call of {@code persist}. No method is called twice at the same time. If one throws, the node
+ * stops, because a state machine that skipped a command would differ from the others for ever. The one exception is a
+ * {@link StorageException.NoSpace} where it is listed.
  *
  * @param <R> the result of a command for the client that proposed it
  */
