@@ -28,7 +28,7 @@ public final class Departure extends ClientStreamTracer.Factory {
     public Departure() {}
 
     /**
-     * Whether a server may have seen the call. The answer false is final only when the call has ended. Safe for use by
+     * Whether a server may have processed the call. The answer is final only when the call has ended. Safe for use by
      * any thread.
      */
     public boolean isPossible() {
@@ -41,10 +41,14 @@ public final class Departure extends ClientStreamTracer.Factory {
     }
 
     /**
-     * Called for each stream of the call; there are several if gRPC repeats a call that the server has not processed.
+     * Called for each stream of the call. gRPC makes a transparent retry only if no server has processed the previous stream,
+     * as when it has crossed the GOAWAY of a server that stops (RFC 9113, 8.7). So that stream no longer counts.
      */
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+        if (info.isTransparentRetry() && info.getPreviousAttempts() == 0) {
+            possible = false;
+        }
         return new ClientStreamTracer() {
             @Override
             public void streamCreated(Attributes transportAttributes, Metadata headers) {

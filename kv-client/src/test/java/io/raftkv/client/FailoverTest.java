@@ -76,6 +76,28 @@ class FailoverTest {
         assertThat(second.requests()).containsExactly("put", "put");
     }
 
+    /** gRPC repeats such a call at the same address, so the client sees only a refused connection. */
+    @Test
+    void putThatAStoppingServerHasNotProcessedGoesToTheNextServer() throws Exception {
+        var next = server(ANSWERS);
+        try (var stopping = new StoppingPort(StoppingPort.Call.NOT_PROCESSED)) {
+            client(configuration(stopping.endpoint(), next.endpoint())).put("a", "1");
+        }
+
+        assertThat(next.requests()).containsExactly("put");
+    }
+
+    @Test
+    void putThatAStoppingServerMayHaveProcessedIsNotSentAgain() throws Exception {
+        var next = server(ANSWERS);
+        try (var stopping = new StoppingPort(StoppingPort.Call.MAY_BE_PROCESSED)) {
+            var client = client(configuration(stopping.endpoint(), next.endpoint()));
+
+            assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(OutcomeUnknownException.class);
+        }
+        assertThat(next.requests()).isEmpty();
+    }
+
     @Test
     void putThatAServerHasNoSpaceForGoesToEachOtherServerOnce() {
         var full = server(LACKS_SPACE);
@@ -422,6 +444,10 @@ class FailoverTest {
         var client = new KvClient(config);
         open.add(client);
         return client;
+    }
+
+    private static KvClientConfig configuration(Endpoint first, Endpoint second) {
+        return KvClientConfig.of(List.of(first, second)).dialTimeout(SOON).requestTimeout(REQUEST_TIMEOUT);
     }
 
     private static KvClientConfig configuration(FakeServer... servers) {

@@ -77,6 +77,29 @@ class VerdictTest {
         assertThat(Verdict.of(Status.CANCELLED, new Departure())).isEqualTo(Verdict.NOT_DONE);
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        # transparent, earlier retries, reaches a server, verdict
+        true,  0, false, NOT_DONE
+        true,  0, true,  UNKNOWN
+        true,  1, false, UNKNOWN
+        false, 1, false, UNKNOWN
+        """)
+    void onlyATransparentRetryShowsThatTheFirstStreamHadNoEffect(
+            boolean isTransparent, int retries, boolean reachesServer, Verdict verdict) {
+        var departure = departed();
+        var info = ClientStreamTracer.StreamInfo.newBuilder()
+                .setIsTransparentRetry(isTransparent)
+                .setPreviousAttempts(retries)
+                .build();
+        var stream = departure.newClientStreamTracer(info, new Metadata());
+        if (reachesServer) {
+            stream.streamCreated(Attributes.EMPTY, new Metadata());
+        }
+
+        assertThat(Verdict.of(Status.UNAVAILABLE, departure)).isEqualTo(verdict);
+    }
+
     private static Departure departed() {
         var departure = new Departure();
         send(departure);
