@@ -200,15 +200,20 @@ final class ClientRequests<R> {
     }
 
     /**
-     * The leader that the requests were sent to no longer leads.
+     * The leader that the requests were sent to no longer leads, so the outcome of its writes is unknown. There are two
+     * exceptions, in which the successor will soon commit them, and they keep waiting:
      *
-     * @param hasRemovedItself then it has stepped down before its followers could learn that this change is committed. Its
-     *     successor tells them, so changes keep waiting
+     * <ul>
+     *   <li>proposals, if this server has transferred its leadership, because the successor has its whole log (D 3.10);
+     *   <li>changes, if the leader has removed itself, and stepped down before its followers could learn of the commit.
+     * </ul>
      */
-    void loseLeader(boolean hasRemovedItself) {
-        proposals.loseLeader();
+    void loseLeader(LeaderTracker.Loss loss) {
+        if (loss != LeaderTracker.Loss.TRANSFERRED) {
+            proposals.loseLeader();
+        }
         reads.loseLeader();
-        if (!hasRemovedItself) {
+        if (loss != LeaderTracker.Loss.REMOVED_ITSELF) {
             changes.loseLeader();
         }
     }

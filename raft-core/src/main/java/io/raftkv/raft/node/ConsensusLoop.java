@@ -327,9 +327,9 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             case SAME -> {}
             case FOUND -> requests.retryRefused();
             case LOST -> {
-                // Requests whose entries can be applied now still succeed. The outcome of the others is unknown.
+                // Requests whose entries can be applied now still succeed.
                 carryOut(core.takeEffects(), now);
-                requests.loseLeader(leadership.hasLostLeaderRemovedItself());
+                requests.loseLeader(leadership.loss());
                 requests.retryRefused();
             }
         }

@@ -16,7 +16,8 @@ final class LeaderTracker {
     private long leader;
     private long term;
     private long lastTermWithLeader;
-    private boolean hasLostLeaderRemovedItself;
+    private boolean wasHandingOver;
+    private Loss loss = Loss.UNPLANNED;
     private RoleName role = RoleName.FOLLOWER;
 
     LeaderTracker(Raft raft, RaftMetrics metrics) {
@@ -35,16 +36,26 @@ final class LeaderTracker {
         LOST
     }
 
+    /** Why the leader was lost, as far as this server can tell. */
+    enum Loss {
+        UNPLANNED,
+        /** It was this server, which was transferring its leadership when a later term began. */
+        TRANSFERRED,
+        /** It was another server, which is no member any more, and a later term has begun. */
+        REMOVED_ITSELF
+    }
+
     /** Must be called once per turn. */
     Change observe() {
         report();
+        boolean wasTransferUnderWay = wasHandingOver;
+        wasHandingOver = raft.isHandingOver();
         if (leader == raft.leader() && term == raft.currentTerm()) {
             return Change.SAME;
         }
         metrics.leaderChanged();
         Change change = leader == 0 ? Change.FOUND : Change.LOST;
-        hasLostLeaderRemovedItself =
-                leader != raft.self() && !raft.configuration().contains(leader) && raft.currentTerm() > term;
+        loss = causeOfLoss(wasTransferUnderWay);
         leader = raft.leader();
         term = raft.currentTerm();
         if (leader != 0 && term != lastTermWithLeader) {
@@ -54,9 +65,19 @@ final class LeaderTracker {
         return change;
     }
 
-    /** After {@link Change#LOST}: whether that was another server, which is no member any more, and a later term has begun. */
-    boolean hasLostLeaderRemovedItself() {
-        return hasLostLeaderRemovedItself;
+    /** Valid after {@link Change#LOST}. */
+    Loss loss() {
+        return loss;
+    }
+
+    private Loss causeOfLoss(boolean wasTransferUnderWay) {
+        if (raft.currentTerm() == term) {
+            return Loss.UNPLANNED;
+        }
+        if (leader == raft.self()) {
+            return wasTransferUnderWay ? Loss.TRANSFERRED : Loss.UNPLANNED;
+        }
+        return raft.configuration().contains(leader) ? Loss.UNPLANNED : Loss.REMOVED_ITSELF;
     }
 
     private void report() {

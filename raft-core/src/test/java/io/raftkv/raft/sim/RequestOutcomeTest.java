@@ -47,6 +47,37 @@ class RequestOutcomeTest {
         assertThat(buffer.position()).isZero();
     }
 
+    /** Only the successor has the entry on its disk when its election begins, so the old leader cannot commit it. */
+    @Test
+    void leaderThatTransfersItsLeadershipAnswersTheProposalsInItsLog() {
+        var node = cluster.node(leader);
+        long successor = leader % 3 + 1;
+        cluster.disk(leader).slowDown(Duration.ofMillis(50));
+        cluster.disk(successor % 3 + 1).slowDown(Duration.ofMillis(50));
+        long lastIndex = node.status().lastLogIndex();
+        var answer = node.propose(ByteBuffer.allocate(Long.BYTES));
+        simulation.runUntil(() -> node.status().lastLogIndex() > lastIndex, PATIENCE);
+
+        var transfer = node.transferLeadership(successor);
+        simulation.runUntil(() -> answer.isDone() && transfer.isDone(), PATIENCE);
+
+        assertThat(transfer).isCompletedWithValue(successor);
+        assertThat(answer).isCompleted();
+    }
+
+    @Test
+    void leaderThatIsCutOffDuringATransferDoesNotLetItsProposalsWaitForTheTimeout() {
+        var node = cluster.node(leader);
+        cluster.network().unplug(leader);
+        var answer = node.propose(ByteBuffer.allocate(Long.BYTES));
+        simulation.runFor(Duration.ofMillis(500));
+
+        var transfer = node.transferLeadership(0);
+        simulation.runUntil(() -> answer.isDone() && transfer.isDone(), PATIENCE);
+
+        assertThat(answer.exceptionNow()).hasMessageContaining("the leader was lost");
+    }
+
     /** One of the two followers becomes the successor. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
