@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -166,17 +168,20 @@ class HeldLocksTest {
     @Test
     void watchOutlivesItsServerWithoutAGapOrARepetition() throws Exception {
         var place = places.getFirst();
-        try (var watching = TestServers.client(places);
+        var config = KvClientConfig.of(client.endpoints()).requestTimeout(Duration.ofSeconds(60));
+        // Without a session, a put may end with an unknown outcome when the leader changes.
+        try (var writing = KvClient.withSession(config);
+                var watching = TestServers.client(places);
                 var watcher = watching.watch(Watch.of(KeyRange.prefix("count/")))) {
-            var writer = inBackground(() -> {
-                for (int i = 0; i < 300; i++) {
-                    client.put("count/" + i, "");
-                }
-                return true;
-            });
+            var writer = CompletableFuture.runAsync(
+                    () -> IntStream.range(0, 300).forEach(i -> writing.put("count/" + i, "")),
+                    task -> Thread.ofPlatform().daemon().start(task));
             var seen = new ArrayList<String>();
             while (seen.size() < 300) {
-                for (var event : watcher.next().events()) {
+                var next = watcher.nextAsync();
+                CompletableFuture.anyOf(next, writer)
+                        .get(); // shows a failure of the writer instead of waiting for ever
+                for (var event : next.get().events()) {
                     assertThat(event.type()).isEqualTo(WatchEvent.Type.PUT);
                     seen.add(event.pair().key().toStringUtf8());
                 }
@@ -184,7 +189,7 @@ class HeldLocksTest {
                     servers.stop(place);
                 }
             }
-            assertThat(writer.get()).isTrue();
+            writer.get();
             assertThat(seen)
                     .doesNotHaveDuplicates()
                     .hasSize(300)
