@@ -1,0 +1,24 @@
+package io.raftkv.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import org.junit.jupiter.api.Test;
+
+class FailureTextTest {
+
+    @Test
+    void timeoutOfTheClientOmitsTheAccountOfItsTime() {
+        var timeout = Status.DEADLINE_EXCEEDED.withDescription("deadline exceeded after 4.9s. [buffered_nanos=12]");
+
+        assertThat(FailureText.of(timeout)).isEqualTo("no response in time");
+    }
+
+    @Test
+    void timeoutOfTheServerKeepsItsReason() {
+        var reason = "etcdserver: the snapshot was abandoned because its client reads too slowly";
+
+        assertThat(FailureText.of(Status.DEADLINE_EXCEEDED.withDescription(reason)))
+                .contains(reason);
+    }
+}
