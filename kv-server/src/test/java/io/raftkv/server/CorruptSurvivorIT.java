@@ -14,34 +14,49 @@ import io.raftkv.client.proto.etcdserverpb.StatusRequest;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kvctl keyspace recover} with two surviving replicas of four. */
+/** {@code kvctl keyspace recover} when a surviving replica has the alarm CORRUPT. */
 @Tag("slow")
 class CorruptSurvivorIT {
 
     @Test
     void replicaWithTheAlarmCorruptIsLeftOut(@TempDir Path directory) throws IOException {
-        try (var cluster = new OperatedCluster(directory, 4)) {
-            cluster.start(1, 2, 3, 4);
-            cluster.kvctl(1, "keyspace add events --replicas=4").ok();
+        assertThat(recover(directory, 4)).contains("n1 has the alarm CORRUPT, so it is left out", "take the log on n2");
+    }
+
+    @Test
+    void onlySurvivorIsUsedWithAWarningIfItHasTheAlarm(@TempDir Path directory) throws IOException {
+        assertThat(recover(directory, 3))
+                .contains("n1 has the alarm CORRUPT, so its data is probably wrong", "take the log on n1");
+    }
+
+    /** The first replica has the alarm, and the last two are lost. Returns what the command has printed. */
+    private static String recover(Path directory, int replicas) throws IOException {
+        int[] lost = {replicas - 1, replicas};
+        try (var cluster = new OperatedCluster(directory, replicas)) {
+            cluster.start(IntStream.rangeClosed(1, replicas).toArray());
+            cluster.kvctl(1, "keyspace add events --replicas=" + replicas).ok();
             awaitList(cluster, "events, ready");
             raiseAlarm(Endpoint.parse(cluster.endpoint(1)));
             await().until(() ->
                     cluster.kvctl(1, "--keyspace=events endpoint status").text().contains("CORRUPT"));
-            cluster.stop(3, 4);
-            DirectoryTree.delete(cluster.data(3).resolve("keyspaces"));
-            DirectoryTree.delete(cluster.data(4).resolve("keyspaces"));
-            cluster.start(3, 4);
-            awaitList(cluster, "n3(lost)");
-            awaitList(cluster, "n4(lost)");
+            cluster.stop(lost);
+            for (int machine : lost) {
+                DirectoryTree.delete(cluster.data(machine).resolve("keyspaces"));
+            }
+            cluster.start(lost);
+            for (int machine : lost) {
+                awaitList(cluster, "n" + machine + "(lost)");
+            }
 
             var said = cluster.kvctl(1, "keyspace recover events --confirm=events");
 
             assertThat(said.code()).as(said.text()).isZero();
-            assertThat(said.text()).contains("n1 has the alarm CORRUPT, so it is left out", "take the log on n2");
+            return said.text();
         }
     }
 
