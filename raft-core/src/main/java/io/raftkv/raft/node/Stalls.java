@@ -14,14 +14,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs the stack of a node's loop that stands still: in an action that depends on a future, while it waits for one, or
- * for much longer in the state machine's {@code apply}. One thread looks at all nodes of the process. It counts its own
+ * for much longer in the state machine. One thread looks at all nodes of the process. It counts its own
  * looks and not the time, so a process that was suspended is not accused.
  */
 final class Stalls {
     private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
 
-    /** The loops that complete the futures of requests. */
-    private static final Set<String> WATCHED = Set.of("raft-consensus", "raft-applier");
+    /** It completes no futures of requests, so the state machine may wait for a future there. */
+    private static final String SNAPSHOTS = "raft-snapshots";
+
+    /** The loops that run the user's code. */
+    private static final Set<String> WATCHED = Set.of("raft-consensus", "raft-applier", SNAPSHOTS);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
@@ -31,12 +34,18 @@ final class Stalls {
     /** The same for ten seconds. A large batch of commands may well take two. */
     static final int LOOKS_IN_APPLY = 11;
 
+    /** The same for a minute, for work on the whole state. */
+    static final int LOOKS_IN_OTHER_WORK = 61;
+
     private static final String BLOCKED =
             "a node has stood still for two seconds, because code that runs on its loop blocks"
                     + " or is slow; use thenApplyAsync or RaftNode.completeOn, and never wait for the node in apply or query";
 
     private static final String SLOW_APPLY = "the state machine has been applying commands for ten seconds, and this"
             + " server's requests wait meanwhile; see in the stack what it waits for";
+
+    private static final String SLOW_WORK = "a node has spent a minute on one step, which is normal only for the"
+            + " snapshot of a large state; otherwise, see in the stack what it waits for";
 
     /** For the loops of this process. */
     static final Stalls ALL = new Stalls(
@@ -70,9 +79,9 @@ final class Stalls {
         this.report = report;
     }
 
-    /** Watches a loop until it is closed, if it is one that completes futures. */
+    /** Watches a loop until it is closed, if it is one that runs the user's code. */
     synchronized void watch(SystemLoop loop) {
-        if (WATCHED.contains(loop.name.substring(loop.name.lastIndexOf('/') + 1))) {
+        if (WATCHED.contains(kindOf(loop))) {
             loops.put(loop, new Seen(0, 0, false));
             if (!isLooking) {
                 isLooking = true;
@@ -106,18 +115,27 @@ final class Stalls {
             return new Seen(turn, looks, before.isReported());
         }
         StackTraceElement[] stack = runner.getStackTrace();
-        String what = describe(stack, looks);
+        String what = describe(kindOf(loop), stack, looks);
         if (what != null) {
             report.accept(new Stall(what, loop.name, stack));
         }
         return new Seen(turn, looks, what != null);
     }
 
-    /** Null for work that may take long, such as the installation of a snapshot. */
-    private static @Nullable String describe(StackTraceElement[] stack, int looks) {
-        if (Stream.of(stack).anyMatch(call -> call.getClassName().startsWith(CompletableFuture.class.getName()))) {
+    private static String kindOf(SystemLoop loop) {
+        return loop.name.substring(loop.name.lastIndexOf('/') + 1);
+    }
+
+    /** Null while the work may still be normal. */
+    private static @Nullable String describe(String kind, StackTraceElement[] stack, int looks) {
+        if (!kind.equals(SNAPSHOTS)
+                && Stream.of(stack)
+                        .anyMatch(call -> call.getClassName().startsWith(CompletableFuture.class.getName()))) {
             return BLOCKED;
         }
-        return looks >= LOOKS_IN_APPLY && Stream.of(stack).anyMatch(Applier::appliesCommands) ? SLOW_APPLY : null;
+        if (looks >= LOOKS_IN_APPLY && Stream.of(stack).anyMatch(Applier::appliesCommands)) {
+            return SLOW_APPLY;
+        }
+        return looks >= LOOKS_IN_OTHER_WORK ? SLOW_WORK : null;
     }
 }

@@ -36,10 +36,24 @@ class StallsTest {
     }
 
     @Test
-    void otherLongWorkOfTheStateMachineIsNoStall() {
-        lookWhile(this::blockingCallback, Stalls.LOOKS);
+    void otherLongWorkOfTheStateMachineIsReportedOnlyAfterAMinute() {
+        lookWhile(this::blockingCallback, Stalls.LOOKS_IN_OTHER_WORK);
 
-        assertThat(reported).isEmpty();
+        assertThat(reported)
+                .singleElement()
+                .satisfies(stall -> assertThat(stall).hasMessageContaining("a minute"));
+    }
+
+    @Test
+    void snapshotThatWaitsForAFutureIsReportedOnlyAfterAMinute() {
+        Runnable work = () -> CompletableFuture.completedFuture(1)
+                .thenRun(this::blockingCallback)
+                .join();
+        lookWhile("n1/raft-snapshots", work, Stalls.LOOKS_IN_OTHER_WORK);
+
+        assertThat(reported)
+                .singleElement()
+                .satisfies(stall -> assertThat(stall).hasMessageContainingAll("a minute", "loop=n1/raft-snapshots"));
     }
 
     @Test
@@ -68,8 +82,12 @@ class StallsTest {
     }
 
     private void lookWhile(Runnable work, int earliestReport) {
+        lookWhile("n1/raft-applier", work, earliestReport);
+    }
+
+    private void lookWhile(String name, Runnable work, int earliestReport) {
         var loop = new ThreadLoop(
-                "n1/raft-applier",
+                name,
                 now -> {
                     work.run();
                     return LoopBody.WHEN_WOKEN;
@@ -78,7 +96,7 @@ class StallsTest {
         stalls.watch(loop);
         loop.start();
         await().until(gate::hasQueuedThreads);
-        for (int looks = 1; looks <= 2 * Stalls.LOOKS_IN_APPLY; looks++) {
+        for (int looks = 1; looks <= 2 * Stalls.LOOKS_IN_OTHER_WORK; looks++) {
             assertThat(stalls.look()).isTrue();
             assertThat(looks >= earliestReport || reported.isEmpty()).isTrue();
         }
