@@ -201,15 +201,18 @@ final class ClientRequests<R> {
 
     /**
      * The leader that the requests were sent to no longer leads, so the outcome of its writes is unknown. There are two
-     * exceptions, in which the successor will soon commit them, and they keep waiting:
+     * exceptions, in which a successor will probably commit them soon, and they keep waiting:
      *
      * <ul>
-     *   <li>proposals, if this server has transferred its leadership, because the successor has its whole log (D 3.10);
+     *   <li>proposals, for an election timeout, if this server was transferring its leadership, because the target gets its
+     *       whole log (D 3.10);
      *   <li>changes, if the leader has removed itself, and stepped down before its followers could learn of the commit.
      * </ul>
      */
-    void loseLeader(LeaderTracker.Loss loss) {
-        if (loss != LeaderTracker.Loss.TRANSFERRED) {
+    void loseLeader(LeaderTracker.Loss loss, long now) {
+        if (loss == LeaderTracker.Loss.DURING_TRANSFER) {
+            proposals.awaitSuccessor(now + config.raft().electionTimeout().toNanos());
+        } else {
             proposals.loseLeader();
         }
         reads.loseLeader();

@@ -329,7 +329,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             case LOST -> {
                 // Requests whose entries can be applied now still succeed.
                 carryOut(core.takeEffects(), now);
-                requests.loseLeader(leadership.loss());
+                requests.loseLeader(leadership.loss(), now);
                 requests.retryRefused();
             }
         }

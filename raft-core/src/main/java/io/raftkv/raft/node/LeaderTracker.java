@@ -16,7 +16,7 @@ final class LeaderTracker {
     private long leader;
     private long term;
     private long lastTermWithLeader;
-    private boolean wasHandingOver;
+    private boolean wasTransferring;
     private Loss loss = Loss.UNPLANNED;
     private RoleName role = RoleName.FOLLOWER;
 
@@ -40,7 +40,7 @@ final class LeaderTracker {
     enum Loss {
         UNPLANNED,
         /** It was this server, which was transferring its leadership when a later term began. */
-        TRANSFERRED,
+        DURING_TRANSFER,
         /** It was another server, which is no member any more, and a later term has begun. */
         REMOVED_ITSELF
     }
@@ -48,14 +48,15 @@ final class LeaderTracker {
     /** Must be called once per turn. */
     Change observe() {
         report();
-        boolean wasTransferUnderWay = wasHandingOver;
-        wasHandingOver = raft.isHandingOver();
-        if (leader == raft.leader() && term == raft.currentTerm()) {
-            return Change.SAME;
-        }
+        Change change = leader == raft.leader() && term == raft.currentTerm() ? Change.SAME : noteChange();
+        wasTransferring = raft.isHandingOver();
+        return change;
+    }
+
+    private Change noteChange() {
         metrics.leaderChanged();
         Change change = leader == 0 ? Change.FOUND : Change.LOST;
-        loss = causeOfLoss(wasTransferUnderWay);
+        loss = causeOfLoss();
         leader = raft.leader();
         term = raft.currentTerm();
         if (leader != 0 && term != lastTermWithLeader) {
@@ -70,12 +71,12 @@ final class LeaderTracker {
         return loss;
     }
 
-    private Loss causeOfLoss(boolean wasTransferUnderWay) {
+    private Loss causeOfLoss() {
         if (raft.currentTerm() == term) {
             return Loss.UNPLANNED;
         }
         if (leader == raft.self()) {
-            return wasTransferUnderWay ? Loss.TRANSFERRED : Loss.UNPLANNED;
+            return wasTransferring ? Loss.DURING_TRANSFER : Loss.UNPLANNED;
         }
         return raft.configuration().contains(leader) ? Loss.UNPLANNED : Loss.REMOVED_ITSELF;
     }

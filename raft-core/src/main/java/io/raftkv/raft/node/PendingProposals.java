@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The proposals of this server's clients, from their arrival until their entry is applied here or they fail. Each
- * proposal takes effect at most once. If the leader that received a proposal is lost, the outcome is unknown and the
- * proposal is never sent again. If a server refused the proposal because it does not lead or is transferring its
+ * proposal takes effect at most once. If the leader that received a proposal is lost, the proposal is never sent again,
+ * and its outcome is unknown unless this server sees it committed. If a server refused the proposal because it does not lead or is transferring its
  * leadership, the proposal has had no effect and waits for the next leader.
  *
  * <p>Each attempt gets a new number when it is sent. So numbers arrive at a leader in ascending order, and a late copy
@@ -158,6 +158,13 @@ final class PendingProposals<R> {
         handed.clear();
     }
 
+    /** The proposals that were sent may still be committed by the next leader, but wait only until {@code deadline}. */
+    void awaitSuccessor(long deadline) {
+        handed.replaceAll(
+                (number, sent) -> new Pending<>(sent.payload(), sent.answer(), Math.min(sent.deadline(), deadline)));
+        expireAt = Math.min(expireAt, deadline);
+    }
+
     /** Fails the proposals whose time is up, and allows refused ones to be tried again when it is time. */
     void expire(long now) {
         if (now >= retryAt) {
@@ -168,7 +175,7 @@ final class PendingProposals<R> {
             expire(
                     handed.values(),
                     now,
-                    () -> new RaftException.OutcomeUnknown("no answer within the request timeout"));
+                    () -> new RaftException.OutcomeUnknown("no leader has answered the proposal in time"));
             expire(held, now, () -> new RaftException.NoLeader("no leader within the request timeout"));
         }
     }

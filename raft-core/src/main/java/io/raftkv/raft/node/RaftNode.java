@@ -169,7 +169,7 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Transfers the leadership (D 3.10). This server's proposals wait, and the new leader commits them.
+     * Transfers the leadership (D 3.10). This server's proposals wait for the new leader.
      *
      * @param target id of the new leader, which must be a voter, or 0 for the voter with the longest log
      * @return the new leader, or {@link RaftException.TransferFailed}, also if this server is not the leader

@@ -78,6 +78,25 @@ class RequestOutcomeTest {
         assertThat(answer.exceptionNow()).hasMessageContaining("the leader was lost");
     }
 
+    @Test
+    void proposalsThatWaitForASuccessorWhichCrashesFailAfterAnElectionTimeout() {
+        var node = cluster.node(leader);
+        long successor = leader % 3 + 1;
+        cluster.kill(successor % 3 + 1);
+        cluster.disk(leader).slowDown(Duration.ofMillis(50));
+        long lastIndex = node.status().lastLogIndex();
+        var answer = node.propose(ByteBuffer.allocate(Long.BYTES));
+        simulation.runUntil(() -> node.status().lastLogIndex() > lastIndex, PATIENCE);
+        var unused = node.transferLeadership(successor);
+        simulation.runUntil(() -> node.status().leader() == 0, PATIENCE);
+        cluster.kill(successor);
+        assertThat(answer).isNotDone();
+
+        simulation.runFor(node.raft().config().electionTimeout().plusMillis(100));
+
+        assertThat(answer.exceptionNow()).isInstanceOf(RaftException.OutcomeUnknown.class);
+    }
+
     /** One of the two followers becomes the successor. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
