@@ -124,7 +124,8 @@ public final class Charge implements AutoCloseable {
      * MemoryBudget}.
      */
     public CompletableFuture<Boolean> acquireForPeer(long bytes, Duration timeout) {
-        return acquire(bytes, timeout, /* mayBorrow= */ true);
+        // A message that can never get a loan would keep the later ones of its connection waiting.
+        return acquire(bytes, timeout, /* mayBorrow= */ bytes <= budget.lendableBytes());
     }
 
     private CompletableFuture<Boolean> acquire(long bytes, Duration timeout, boolean mayBorrow) {

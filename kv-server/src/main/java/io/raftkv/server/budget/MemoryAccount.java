@@ -127,7 +127,7 @@ public final class MemoryAccount {
         budget.count(moreGranted, moreQueued);
     }
 
-    /** One large loan at a time, so that a greedy client does not get them all. */
+    /** Only while this connection owes little, so that a greedy client does not get all loans. */
     boolean mayBorrow(long bytes) {
         return borrowed <= MemoryBudget.MODEST_BYTES && budget.mayLend(bytes);
     }

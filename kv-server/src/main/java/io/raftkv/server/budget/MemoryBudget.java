@@ -219,8 +219,13 @@ public final class MemoryBudget implements AutoCloseable {
                 && (besides <= MODEST_BYTES || 2 * besides <= limit / 2 - granted);
     }
 
+    /** The limit for the sum of all loans. */
+    long lendableBytes() {
+        return limit / RESERVE_FRACTION;
+    }
+
     boolean mayLend(long bytes) {
-        return lent + bytes <= limit / RESERVE_FRACTION;
+        return lent + bytes <= lendableBytes();
     }
 
     /** Half of the reserve is also for small responses that cannot wait, whatever their connection holds. */

@@ -331,6 +331,26 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void messageThatIsTooLargeForALoanDoesNotKeepLaterOnesFromBorrowing() {
+        var large = connect("large").open();
+        assertThat(large.tryAcquire(LIMIT - LIMIT / 16)).isTrue();
+        var other = connect("other").open();
+        var earlier = other.acquireForPeer(LIMIT / 16, Charge.NO_TIMEOUT);
+        var client = connect("client");
+        var tooLarge = client.open().acquireForPeer(LIMIT / 16 + 1, Charge.NO_TIMEOUT);
+        var later = client.open().acquireForPeer(MIB, Charge.NO_TIMEOUT);
+        time.runPendingTasks();
+        assertThat(List.of(earlier, tooLarge, later))
+                .map(CompletableFuture::isDone)
+                .containsExactly(true, false, false);
+
+        other.close();
+        time.runPendingTasks();
+
+        assertThat(List.of(tooLarge, later)).map(CompletableFuture::isDone).containsExactly(false, true);
+    }
+
+    @Test
     void closedChargeTakesNothingMore() {
         var charge = unread("client", MIB);
         charge.close();
