@@ -80,6 +80,7 @@ class MembershipTest {
 
             servers.stop(second);
             servers.start(second, ClusterStart.EXISTING, List.of());
+            TestServers.awaitQuorum(client);
             client.put("after", "the restart, without asking other members");
         }
     }
@@ -121,6 +122,7 @@ class MembershipTest {
                 assertThat(left.members()).extracting(Member::name).doesNotContain(leader.name());
                 await().until(() ->
                         servers.server(leader).removal().toCompletableFuture().isDone());
+                TestServers.awaitQuorum(elsewhere);
                 elsewhere.put("still", "works");
             }
             servers.stop(leader);
@@ -137,6 +139,7 @@ class MembershipTest {
         long id = servers.server(absent).identity().memberId();
         servers.stop(absent);
         try (var client = TestServers.client(without(absent))) {
+            TestServers.awaitQuorum(client);
             client.memberRemove(id);
             client.put("a", "1");
 
@@ -320,6 +323,7 @@ class MembershipTest {
         long id = servers.server(before).identity().memberId();
         servers.stop(before);
         try (var client = TestServers.client(without(before))) {
+            TestServers.awaitQuorum(client);
             client.memberUpdate(id, List.of(moved.peerUrl().toString()));
             client.put("a", "1");
 
@@ -344,6 +348,7 @@ class MembershipTest {
 
         servers.start(moved, ClusterStart.NEW, without(before));
         try (var there = TestServers.client(List.of(moved))) {
+            TestServers.awaitQuorum(there);
             there.put("a", "1");
             await().ignoreExceptionsInstanceOf(KvException.class)
                     .until(() -> there.memberList().members().stream()

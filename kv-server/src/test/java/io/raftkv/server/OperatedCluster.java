@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -88,12 +87,11 @@ final class OperatedCluster implements AutoCloseable {
 
     /** At the same time, because founders wait for each other. */
     void start(int... members) {
-        try (var threads = Executors.newCachedThreadPool()) {
-            IntStream.of(members)
-                    .mapToObj(member -> CompletableFuture.runAsync(() -> startWith(member), threads))
-                    .toList()
-                    .forEach(CompletableFuture::join);
-        }
+        TestServers.joinInterruptibly(CompletableFuture.allOf(IntStream.of(members)
+                .mapToObj(member -> CompletableFuture.runAsync(
+                        () -> startWith(member),
+                        task -> Thread.ofPlatform().daemon().start(task)))
+                .toArray(CompletableFuture<?>[]::new)));
     }
 
     void startWith(int member, String... moreFlags) {

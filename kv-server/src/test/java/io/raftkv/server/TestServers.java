@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /** Servers in this JVM that are, or become, members of one cluster. For use by one thread. */
 final class TestServers implements AutoCloseable {
@@ -148,11 +149,23 @@ final class TestServers implements AutoCloseable {
         places.forEach(place -> starts.put(place, startLater(place, ClusterStart.NEW, places)));
         var servers = new LinkedHashMap<Place, KvServer>();
         try {
-            starts.forEach((place, start) -> servers.put(place, start.join()));
+            starts.forEach((place, start) -> servers.put(place, joinInterruptibly(start)));
         } catch (CompletionException failed) {
             throw failed.getCause() instanceof StartRefusedException refused ? refused : failed;
         }
         return servers;
+    }
+
+    /** Like {@link CompletableFuture#join}, which would ignore the end of a test's time limit. */
+    static <T> T joinInterruptibly(CompletableFuture<T> start) {
+        try {
+            return start.get();
+        } catch (ExecutionException failed) {
+            throw new CompletionException(failed.getCause());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while servers were starting", interrupted);
+        }
     }
 
     /** Starts a server that may have to wait for others. The caller must stop it. */
@@ -180,6 +193,14 @@ final class TestServers implements AutoCloseable {
         return new KvClient(
                 KvClientConfig.of(places.stream().map(Place::endpoint).toList())
                         .requestTimeout(Duration.ofSeconds(10)));
+    }
+
+    /**
+     * Waits until the client's server knows a leader that has a majority. A write that it forwards to a former one would end
+     * with an unknown outcome, while this read is repeated.
+     */
+    static void awaitQuorum(KvClient client) {
+        await("a majority").ignoreExceptionsInstanceOf(KvException.class).until(() -> client.get("any") != null);
     }
 
     /** Waits until a member is listed with this role. */
