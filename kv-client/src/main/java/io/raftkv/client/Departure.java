@@ -11,7 +11,7 @@ import io.raftkv.common.Internal;
  *
  * <p>gRPC holds a call back until its channel is connected, and then creates a stream for it. A call that ended without
  * a stream was never written to a socket, so no server has seen it. Once created, a stream passes through queues that
- * gRPC does not report on reliably, so a created stream counts as sent.
+ * gRPC does not report on reliably, so a created stream counts as sent, unless gRPC retries it transparently.
  */
 @Internal
 public final class Departure extends ClientStreamTracer.Factory {
@@ -42,7 +42,8 @@ public final class Departure extends ClientStreamTracer.Factory {
 
     /**
      * Called for each stream of the call. gRPC makes a transparent retry only if no server has processed the previous stream,
-     * as when it has crossed the GOAWAY of a server that stops (RFC 9113, 8.7). So that stream no longer counts.
+     * as when it has crossed the GOAWAY of a server that stops (RFC 9113, 8.7). So that stream no longer counts. After a
+     * retry that a service config has caused, an even earlier stream may have been processed.
      */
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {

@@ -44,8 +44,8 @@ final class OutgoingSnapshot {
     private long acknowledged;
 
     /**
-     * The last offset that the server has acknowledged twice, which asks for a retransmission. Retransmitted once;
-     * after that, only when no answer arrives for a while.
+     * The last offset from which the server has asked for the chunks, by answering an offer or by acknowledging it twice. They
+     * are sent once for that; after that, only when no answer arrives for a while.
      */
     private long askedAgainFor = -1;
 
