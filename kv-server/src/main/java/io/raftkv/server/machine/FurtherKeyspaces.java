@@ -38,9 +38,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
@@ -282,23 +282,25 @@ public final class FurtherKeyspaces {
     /** Stops following the catalog, and transfers all leaderships, including that of the first keyspace, at once. */
     public void transferLeadership() {
         control.close();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (var node : replicas.nodes()) {
-                if (node.status().role() == RoleName.LEADER) {
-                    threads.execute(() -> transferLeadership(node));
-                }
-            }
-            first.leaderTransfer().run();
-        }
+        var transfers = replicas.nodes().stream()
+                .filter(node -> node.status().role() == RoleName.LEADER)
+                .map(this::transferLeadership)
+                .toList();
+        first.leaderTransfer().beforeShutdown().join();
+        transfers.forEach(CompletableFuture::join);
     }
 
-    /** A read first wakes the node, because a quiescent one does not know when it has last heard from its followers. */
-    private void transferLeadership(RaftNode<?> node) {
-        var timers = machine.config().timers();
-        node.read()
-                .handle((index, failure) -> index)
+    /**
+     * A read first wakes the node, because a quiescent one does not know when it has last heard from its followers. Its status
+     * shows their answers only after the turn that has answered this read, so a second read follows.
+     */
+    private CompletableFuture<Void> transferLeadership(RaftNode<?> node) {
+        var transfer = new LeaderTransfer(
+                node, machine.clock(), machine.config().timers().electionTimeout());
+        return node.read()
+                .thenCompose(index -> node.read())
+                .exceptionally(failure -> 0L)
                 .completeOnTimeout(0L, MAX_WAKE_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
-        new LeaderTransfer(node, machine.clock(), timers.electionTimeout()).run();
+                .thenCompose(index -> transfer.beforeShutdown());
     }
 }

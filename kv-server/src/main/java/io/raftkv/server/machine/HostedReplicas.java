@@ -58,6 +58,8 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
     /** A full disk refuses writes, so they cannot be the only occasion to check it. */
     private static final Duration FREE_SPACE_AT_REST = Duration.ofSeconds(10);
 
+    private static final int CLOSING_THREADS = 64;
+
     /** Starts the parts of a replica. */
     @FunctionalInterface
     interface Opener {
@@ -320,7 +322,10 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         return failure;
     }
 
-    /** Stops all replicas at the same time, because each waits for the disk. */
+    /**
+     * Stops many replicas at the same time, because each waits for the disk. It uses platform threads, because virtual ones that
+     * load the same classes can block all carriers for good.
+     */
     @Override
     public void close() {
         synchronized (this) {
@@ -328,7 +333,7 @@ final class HostedReplicas implements LocalReplicas, AutoCloseable {
         }
         stopped.addAll(nodes.keySet());
         nodes.clear();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var threads = Executors.newFixedThreadPool(CLOSING_THREADS)) {
             running.values().forEach(parts -> threads.execute(parts::close));
         }
         if (shared != null) {

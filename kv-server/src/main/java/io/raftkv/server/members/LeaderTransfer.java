@@ -5,7 +5,6 @@ import io.raftkv.raft.node.RaftNode;
 import io.raftkv.raft.node.RaftStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -29,29 +28,27 @@ public record LeaderTransfer(RaftNode<?> node, LongSupplier clock, Duration elec
     private static final long MAX_LAG_ENTRIES = 10_000;
 
     /**
-     * Transfers the leadership if this server leads and another voter can take over. Blocks for at most an election
-     * timeout or 2 s, whichever is shorter.
+     * Transfers the leadership if this server leads and another voter can take over, and logs the result. Does not block.
+     *
+     * @return completes normally in any case, after at most an election timeout or 2 s, whichever is shorter
      */
-    public void run() {
+    public CompletableFuture<Void> beforeShutdown() {
         if (!isPossible()) {
-            return;
+            return CompletableFuture.completedFuture(null);
         }
-        var patience = electionTimeout.compareTo(MAX_PATIENCE) < 0 ? electionTimeout : MAX_PATIENCE;
-        try {
-            long leader = node.transferLeadership(0).get(patience.toMillis(), TimeUnit.MILLISECONDS);
-            LOG.info("transferred leadership before shutdown leader={}", Long.toHexString(leader));
-        } catch (TimeoutException slow) {
-            // Expected if the whole cluster is stopped at the same time.
-            LOG.info(
-                    "leadership not transferred before shutdown reason=\"no voter took over within {} ms\"",
-                    patience.toMillis());
-        } catch (ExecutionException failed) {
-            LOG.info(
-                    "leadership not transferred before shutdown reason=\"{}\"",
-                    RaftNode.causeOf(failed).getMessage());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        long patienceMillis = Math.min(electionTimeout.toMillis(), MAX_PATIENCE.toMillis());
+        return node.transferLeadership(0)
+                .thenAccept(leader ->
+                        LOG.info("transferred leadership before shutdown leader={}", Long.toHexString(leader)))
+                .orTimeout(patienceMillis, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    // A timeout is expected if the whole cluster is stopped at the same time.
+                    var reason = failure instanceof TimeoutException
+                            ? "no voter took over within " + patienceMillis + " ms"
+                            : RaftNode.causeOf(failure).getMessage();
+                    LOG.info("leadership not transferred before shutdown reason=\"{}\"", reason);
+                    return null;
+                });
     }
 
     /** Transfers the leadership from a node to another voter, at a client's request. */
