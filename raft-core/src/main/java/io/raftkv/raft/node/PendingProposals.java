@@ -172,10 +172,7 @@ final class PendingProposals<R> {
         }
         if (now >= expireAt) {
             expireAt = LoopBody.WHEN_WOKEN;
-            expire(
-                    handed.values(),
-                    now,
-                    () -> new RaftException.OutcomeUnknown("no leader has answered the proposal in time"));
+            expire(handed.values(), now, () -> new RaftException.OutcomeUnknown("no answer to the proposal in time"));
             expire(held, now, () -> new RaftException.NoLeader("no leader within the request timeout"));
         }
     }
