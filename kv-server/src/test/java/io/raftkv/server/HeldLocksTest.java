@@ -179,8 +179,8 @@ class HeldLocksTest {
             var seen = new ArrayList<String>();
             while (seen.size() < 300) {
                 var next = watcher.nextAsync();
-                CompletableFuture.anyOf(next, writer)
-                        .get(); // shows a failure of the writer instead of waiting for ever
+                // Shows a failure of the writer, instead of waiting for events that never come.
+                CompletableFuture.anyOf(next, writer).get();
                 for (var event : next.get().events()) {
                     assertThat(event.type()).isEqualTo(WatchEvent.Type.PUT);
                     seen.add(event.pair().key().toStringUtf8());

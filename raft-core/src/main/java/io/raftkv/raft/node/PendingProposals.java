@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The proposals of this server's clients, from their arrival until their entry is applied here or they fail. Each
  * proposal takes effect at most once. If the leader that received a proposal is lost, the proposal is never sent again,
- * and its outcome is unknown unless this server sees it committed. If a server refused the proposal because it does not lead or is transferring its
- * leadership, the proposal has had no effect and waits for the next leader.
+ * and its outcome is unknown unless this server sees it committed. If a server refused the proposal because it does not
+ * lead or is transferring its leadership, the proposal has had no effect and waits for the next leader.
  *
  * <p>Each attempt gets a new number when it is sent. So numbers arrive at a leader in ascending order, and a late copy
  * of a refusal cannot be mistaken for the answer to the next attempt (known bug retried-write-twice).

@@ -169,7 +169,8 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Transfers the leadership (D 3.10). This server's proposals wait for the new leader.
+     * Transfers the leadership (D 3.10). New proposals wait and are sent to the new leader. Those already in
+     * the log wait for it to commit them, for an election timeout, and then fail with an unknown outcome.
      *
      * @param target id of the new leader, which must be a voter, or 0 for the voter with the longest log
      * @return the new leader, or {@link RaftException.TransferFailed}, also if this server is not the leader

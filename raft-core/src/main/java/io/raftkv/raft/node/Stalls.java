@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class Stalls {
     private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
 
-    /** It completes no futures of requests, so the state machine may wait for a future there. */
+    /** The snapshot loop. It completes no futures of requests, so the state machine may wait for a future there. */
     private static final String SNAPSHOTS = "raft-snapshots";
 
     /** The loops that run the user's code. */
