@@ -6,8 +6,8 @@ import java.util.Map;
 /**
  * Prevents a leader from accepting a forwarded proposal twice if the network delivers it twice (known bug
  * retried-write-twice). A follower numbers its proposals in ascending order, so it is enough to remember the highest
- * number of each run that a follower uses. A proposal that arrives out of order is not accepted either, and its outcome
- * stays unknown to the follower.
+ * number of each run that a follower uses. A proposal that arrives out of order is not accepted either, and gets no
+ * answer.
  */
 final class ForwardedOnce {
 

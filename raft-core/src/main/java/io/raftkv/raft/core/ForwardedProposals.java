@@ -4,8 +4,8 @@ import java.util.List;
 
 /**
  * Proposals that a follower accepted from clients and forwards to its leader, once. Only the leader of {@code term}
- * accepts them, and it accepts none twice. If this message or the leader is lost, the follower does not learn their
- * outcome.
+ * accepts them, and it accepts none twice. The follower can learn their outcome from the log: they are committed before
+ * the first entry of a later term, or never.
  *
  * @param from the follower that accepted them
  * @param to the leader

@@ -71,7 +71,7 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     /**
      * Clients propose commands. Only a leader accepts them. Other servers neither forward them again nor refuse them,
      * because this may be a late copy of a message whose proposals were accepted while this server led.
-     * The sender learns from the change of leader that their outcome is unknown.
+     * The sender can learn their outcome from the log of the next leader.
      */
     default void onProposals(ForwardedProposals request, Raft raft) {}
 

@@ -126,6 +126,7 @@ final class ApplyQueue<R> {
                 removals.committed(Configuration.decode(entry.payload()));
             }
         }
+        requests.commitTerm(entries.getLast().term());
         long bytes = LogEntry.sizeOf(entries);
         applier.apply(new Applier.Batch<>(entries, waiting, bytes));
         bytesSincePersisting += bytes;
@@ -134,7 +135,8 @@ final class ApplyQueue<R> {
     }
 
     /** A snapshot will replace all entries up to {@code lastIncludedIndex}. */
-    void beginInstall(long lastIncludedIndex) {
+    void beginInstall(long lastIncludedIndex, ClientRequests<R> requests) {
+        requests.installSnapshot();
         installing = true;
         handedOver = lastIncludedIndex;
         removals.logBeginsAnew();

@@ -155,7 +155,7 @@ final class ClientRequests<R> {
         if (raft.leader() == 0 || raft.isHandingOver()) {
             return false;
         }
-        List<Proposal> ready = proposals.takeHeld(now, maxBytes);
+        List<Proposal> ready = proposals.takeHeld(raft.currentTerm(), now, maxBytes);
         if (!ready.isEmpty()) {
             step.accept(new Input.Proposed(ready));
         }
@@ -199,21 +199,27 @@ final class ClientRequests<R> {
         return entry.type() == EntryType.COMMAND ? proposals.remove(entry.proposal()) : null;
     }
 
+    /** All entries up to one of this term were passed to {@link #committed}, or replaced by a snapshot. */
+    void commitTerm(long term) {
+        proposals.commitTerm(term);
+    }
+
+    /** A snapshot replaces entries that were not passed to {@link #committed}. */
+    void installSnapshot() {
+        proposals.installSnapshot();
+    }
+
     /**
-     * The leader that the requests were sent to no longer leads, so the outcome of its writes is unknown. There are two
-     * exceptions, in which a successor will probably commit them soon, and they keep waiting:
-     *
-     * <ul>
-     *   <li>proposals, for an election timeout, if this server was transferring its leadership, because the target gets its
-     *       whole log (D 3.10);
-     *   <li>changes, if the leader has removed itself, and stepped down before its followers could learn of the commit.
-     * </ul>
+     * The leader that the requests were sent to no longer leads. If a later term has begun, its log will soon show the
+     * outcome of the proposals, so they wait for an election timeout. Changes keep waiting if the leader has removed
+     * itself, because it steps down before its followers learn of the commit. The outcome of other writes is unknown.
      */
     void loseLeader(LeaderTracker.Loss loss, long now) {
-        if (loss == LeaderTracker.Loss.DURING_TRANSFER) {
-            proposals.awaitSuccessor(now + config.raft().electionTimeout().toNanos());
-        } else {
+        if (loss == LeaderTracker.Loss.SAME_TERM) {
             proposals.loseLeader();
+        } else {
+            proposals.awaitSuccessor(
+                    raft.currentTerm(), now + raft.config().electionTimeout().toNanos());
         }
         reads.loseLeader();
         if (loss != LeaderTracker.Loss.REMOVED_ITSELF) {

@@ -281,7 +281,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
             step(new Input.MessageReceived(request));
             boolean wanted = raft.log().firstIndex() - 1 > logStart;
             if (wanted) {
-                applyQueue.beginInstall(raft.log().firstIndex() - 1);
+                applyQueue.beginInstall(raft.log().firstIndex() - 1, requests);
             } else {
                 snapshots.notNeeded(request);
             }

@@ -16,8 +16,7 @@ final class LeaderTracker {
     private long leader;
     private long term;
     private long lastTermWithLeader;
-    private boolean wasTransferring;
-    private Loss loss = Loss.UNPLANNED;
+    private Loss loss = Loss.SAME_TERM;
     private RoleName role = RoleName.FOLLOWER;
 
     LeaderTracker(Raft raft, RaftMetrics metrics) {
@@ -38,9 +37,10 @@ final class LeaderTracker {
 
     /** Why the leader was lost, as far as this server can tell. */
     enum Loss {
-        UNPLANNED,
-        /** It was this server, which was transferring its leadership when a later term began. */
-        DURING_TRANSFER,
+        /** It fell silent, or was this server and stepped down. Nobody is known to stand for election. */
+        SAME_TERM,
+        /** A later term has begun, as in a transfer of the leadership. */
+        LATER_TERM,
         /** It was another server, which is no member any more, and a later term has begun. */
         REMOVED_ITSELF
     }
@@ -48,9 +48,7 @@ final class LeaderTracker {
     /** Must be called once per turn. */
     Change observe() {
         report();
-        Change change = leader == raft.leader() && term == raft.currentTerm() ? Change.SAME : noteChange();
-        wasTransferring = raft.isHandingOver();
-        return change;
+        return leader == raft.leader() && term == raft.currentTerm() ? Change.SAME : noteChange();
     }
 
     private Change noteChange() {
@@ -73,12 +71,10 @@ final class LeaderTracker {
 
     private Loss causeOfLoss() {
         if (raft.currentTerm() == term) {
-            return Loss.UNPLANNED;
+            return Loss.SAME_TERM;
         }
-        if (leader == raft.self()) {
-            return wasTransferring ? Loss.DURING_TRANSFER : Loss.UNPLANNED;
-        }
-        return raft.configuration().contains(leader) ? Loss.UNPLANNED : Loss.REMOVED_ITSELF;
+        boolean isRemoved = leader != raft.self() && !raft.configuration().contains(leader);
+        return isRemoved ? Loss.REMOVED_ITSELF : Loss.LATER_TERM;
     }
 
     private void report() {

@@ -15,16 +15,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The proposals of this server's clients, from their arrival until their entry is applied here or they fail. Each
- * proposal takes effect at most once. If the leader that received a proposal is lost, the proposal is never sent again,
- * and its outcome is unknown unless this server sees it committed. If a server refused the proposal because it does not
- * lead or is transferring its leadership, the proposal has had no effect and waits for the next leader.
+ * proposal takes effect at most once, so it is sent again only if it certainly has had no effect:
+ *
+ * <ul>
+ *   <li>a server has refused it, because it does not lead or is transferring its leadership; or
+ *   <li>an entry of a later term is committed, and the proposal is not in the log before it; see {@link #commitTerm}.
+ * </ul>
  *
  * <p>Each attempt gets a new number when it is sent. So numbers arrive at a leader in ascending order, and a late copy
  * of a refusal cannot be mistaken for the answer to the next attempt (known bug retried-write-twice).
  */
 final class PendingProposals<R> {
 
-    private record Pending<R>(ByteBuffer payload, CompletableFuture<R> answer, long deadline) {}
+    /** {@code term} is the one in which it was last sent; 0 before that. */
+    private record Pending<R>(ByteBuffer payload, CompletableFuture<R> answer, long deadline, long term) {}
 
     /** Proposals that may be in a leader's log, by number, which is the order in which they were sent. */
     private final Map<Long, Pending<R>> handed = new LinkedHashMap<>();
@@ -48,11 +52,23 @@ final class PendingProposals<R> {
     /** When refused proposals may be tried again, in nanoseconds. */
     private long retryAt = Long.MIN_VALUE;
 
+    /** The term of the last entry that is committed, as far as this object was told. */
+    private long committedTerm;
+
+    /** Proposals that were sent before this term wait for a successor until {@link #successorDeadline}. */
+    private long successorTerm;
+
+    private long successorDeadline = LoopBody.WHEN_WOKEN;
+
+    /** The proposals up to this number may be in a snapshot, where this server cannot see them. */
+    private long lastNumberBeforeSnapshot;
+
     /**
      * Numbers start after {@code firstNumber}, which must be random, so that a restarted server does not reuse numbers.
      */
     PendingProposals(long firstNumber, long timeoutNanos, long retryNanos) {
         this.lastNumber = firstNumber;
+        this.lastNumberBeforeSnapshot = firstNumber;
         this.timeoutNanos = timeoutNanos;
         this.retryNanos = retryNanos;
     }
@@ -69,7 +85,7 @@ final class PendingProposals<R> {
     /** Adds a proposal, which waits until {@link #takeHeld}. */
     void add(ByteBuffer payload, CompletableFuture<R> answer, long now) {
         long deadline = now + timeoutNanos;
-        held.add(new Pending<>(payload, answer, deadline));
+        held.add(new Pending<>(payload, answer, deadline, 0));
         expireAt = Math.min(expireAt, deadline);
         bytes += payload.remaining();
     }
@@ -81,12 +97,12 @@ final class PendingProposals<R> {
     }
 
     /**
-     * Takes the oldest waiting proposals, to send them to the leader.
+     * Takes the oldest waiting proposals, to send them to the leader of {@code term}.
      *
      * @param maxBytes stops when the proposals taken have at least this many bytes, as {@link Proposal#sizeInBytes()}
      *     counts them
      */
-    List<Proposal> takeHeld(long now, long maxBytes) {
+    List<Proposal> takeHeld(long term, long now, long maxBytes) {
         if (held.isEmpty() || now < retryAt) {
             return List.of();
         }
@@ -95,7 +111,7 @@ final class PendingProposals<R> {
         while (proposals.size() < held.size() && size < maxBytes) {
             Pending<R> next = held.get(proposals.size());
             long number = nextNumber();
-            handed.put(number, next);
+            handed.put(number, new Pending<>(next.payload(), next.answer(), next.deadline(), term));
             ObservedAnswer.observerOf(next.answer()).submitted();
             var proposal = new Proposal(number, next.payload());
             proposals.add(proposal);
@@ -150,7 +166,7 @@ final class PendingProposals<R> {
         retryAt = Long.MIN_VALUE;
     }
 
-    /** The leader that the proposals were sent to no longer leads. */
+    /** The leader that the proposals were sent to no longer leads, and no successor is in sight. */
     void loseLeader() {
         for (Pending<R> lost : handed.values()) {
             fail(lost, new RaftException.OutcomeUnknown("the leader was lost before it answered the proposal"));
@@ -158,17 +174,55 @@ final class PendingProposals<R> {
         handed.clear();
     }
 
-    /** The proposals that were sent may still be committed by the next leader, but wait only until {@code deadline}. */
-    void awaitSuccessor(long deadline) {
-        handed.replaceAll(
-                (number, sent) -> new Pending<>(sent.payload(), sent.answer(), Math.min(sent.deadline(), deadline)));
-        expireAt = Math.min(expireAt, deadline);
+    /** A later term has begun. The proposals that were sent before it wait for {@link #commitTerm} until the deadline. */
+    void awaitSuccessor(long term, long deadline) {
+        successorTerm = term;
+        successorDeadline = deadline;
+    }
+
+    /**
+     * An entry of {@code term} is committed, and the proposals in the log before it were {@linkplain #remove removed}. The
+     * others that were sent in an earlier term can never be committed: only the leader of that term appends them, and
+     * terms do not decrease along a log (P 5.3). So they are sent again.
+     */
+    void commitTerm(long term) {
+        if (term <= committedTerm) {
+            return;
+        }
+        committedTerm = term;
+        var again = new ArrayList<Pending<R>>();
+        takeSentBefore(term).forEach((number, proposal) -> {
+            if (number > lastNumberBeforeSnapshot) {
+                again.add(proposal);
+            } else {
+                fail(proposal, new RaftException.OutcomeUnknown("the proposal may be in a snapshot from the leader"));
+            }
+        });
+        held.addAll(0, again);
+    }
+
+    /** A snapshot replaces entries that this server has not seen. */
+    void installSnapshot() {
+        lastNumberBeforeSnapshot = lastNumber;
+    }
+
+    private Map<Long, Pending<R>> takeSentBefore(long term) {
+        var earlier = new LinkedHashMap<>(handed);
+        earlier.values().removeIf(sent -> sent.term() >= term);
+        handed.keySet().removeAll(earlier.keySet());
+        return earlier;
     }
 
     /** Fails the proposals whose time is up, and allows refused ones to be tried again when it is time. */
     void expire(long now) {
         if (now >= retryAt) {
             retryRefused();
+        }
+        if (now >= successorDeadline) {
+            successorDeadline = LoopBody.WHEN_WOKEN;
+            for (Pending<R> sent : takeSentBefore(successorTerm).values()) {
+                fail(sent, new RaftException.OutcomeUnknown("the leader was lost, and no successor took over in time"));
+            }
         }
         if (now >= expireAt) {
             expireAt = LoopBody.WHEN_WOKEN;
@@ -209,6 +263,7 @@ final class PendingProposals<R> {
     /** When {@link #expire} must be called next. */
     long nextDeadline() {
         boolean waitsToBeTriedAgain = !held.isEmpty() && retryAt != Long.MIN_VALUE;
-        return waitsToBeTriedAgain ? Math.min(expireAt, retryAt) : expireAt;
+        long failAt = Math.min(expireAt, successorDeadline);
+        return waitsToBeTriedAgain ? Math.min(failAt, retryAt) : failAt;
     }
 }

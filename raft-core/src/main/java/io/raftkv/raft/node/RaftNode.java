@@ -98,8 +98,8 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Appends a command to the cluster's log and applies it. A follower forwards the command to the leader, once. If
-     * there is no leader, the command waits for one.
+     * Appends a command to the cluster's log and applies it, at most once. A follower forwards it to the leader, and waits
+     * if there is none. If a later leader's log shows that it was lost, it is sent again, possibly after younger ones.
      *
      * @param command opaque, from its position to its limit. It is copied, so the caller may reuse the buffer at once
      * @return the result of this server's state machine, or a {@link RaftException}; after {@code OutcomeUnknown} the
@@ -169,8 +169,8 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Transfers the leadership (D 3.10). New proposals wait and are sent to the new leader. Those already in
-     * the log wait for it to commit them, for an election timeout, and then fail with an unknown outcome.
+     * Transfers the leadership (D 3.10). The proposals of all servers wait for the new leader. Those that were already sent
+     * fail with an unknown outcome if their server can apply no entry of that leader within an election timeout.
      *
      * @param target id of the new leader, which must be a voter, or 0 for the voter with the longest log
      * @return the new leader, or {@link RaftException.TransferFailed}, also if this server is not the leader

@@ -17,6 +17,7 @@ class PendingProposalsTest {
             command -> new RaftException.Overloaded("no room");
     private static final long TIMEOUT = 1_000;
     private static final long RETRY = 10;
+    private static final long TERM = 3;
 
     private final PendingProposals<String> proposals = new PendingProposals<>(0, TIMEOUT, RETRY);
     private final CompletableFuture<String> answer = new CompletableFuture<>();
@@ -31,31 +32,31 @@ class PendingProposalsTest {
 
         proposals.refuse(firstTry, Refusal.LEADERSHIP_TRANSFER, RETRY, NO_ROOM);
         proposals.expire(2 * RETRY);
-        assertThat(proposals.takeHeld(2 * RETRY, Long.MAX_VALUE)).isEmpty();
+        assertThat(proposals.takeHeld(TERM, 2 * RETRY, Long.MAX_VALUE)).isEmpty();
         assertThat(proposals.remove(secondTry)).isSameAs(answer);
     }
 
     @Test
     void refusedProposalWaitsABit() {
         proposals.refuse(take(0), Refusal.LEADERSHIP_TRANSFER, 0, NO_ROOM);
-        assertThat(proposals.takeHeld(RETRY - 1, Long.MAX_VALUE)).isEmpty();
+        assertThat(proposals.takeHeld(TERM, RETRY - 1, Long.MAX_VALUE)).isEmpty();
         assertThat(proposals.nextDeadline()).isEqualTo(RETRY);
         proposals.expire(RETRY);
-        assertThat(proposals.takeHeld(RETRY, Long.MAX_VALUE)).hasSize(1);
+        assertThat(proposals.takeHeld(TERM, RETRY, Long.MAX_VALUE)).hasSize(1);
     }
 
     @Test
     void refusedProposalGoesToAnotherLeaderAtOnce() {
         proposals.refuse(take(0), Refusal.NOT_LEADER, 0, NO_ROOM);
         proposals.retryRefused();
-        assertThat(proposals.takeHeld(1, Long.MAX_VALUE)).hasSize(1);
+        assertThat(proposals.takeHeld(TERM, 1, Long.MAX_VALUE)).hasSize(1);
     }
 
     @Test
     void refusedProposalFailsInTimeThoughLaterOnesStandBeforeIt() {
         long refused = take(0);
         proposals.add(ByteBuffer.allocate(1), new CompletableFuture<>(), TIMEOUT / 2);
-        proposals.takeHeld(TIMEOUT / 2, Long.MAX_VALUE);
+        proposals.takeHeld(TERM, TIMEOUT / 2, Long.MAX_VALUE);
         proposals.refuse(refused, Refusal.LEADERSHIP_TRANSFER, TIMEOUT / 2, NO_ROOM);
         proposals.expire(TIMEOUT);
         assertThat(answer.exceptionNow()).isInstanceOf(RaftException.NoLeader.class);
@@ -67,7 +68,7 @@ class PendingProposalsTest {
         proposals.add(ByteBuffer.allocate(1), new CompletableFuture<>(), TIMEOUT / 2);
         proposals.refuse(refused, Refusal.LEADERSHIP_TRANSFER, TIMEOUT / 2, NO_ROOM);
         proposals.retryRefused();
-        assertThat(proposals.takeHeld(TIMEOUT / 2, Long.MAX_VALUE)).hasSize(2);
+        assertThat(proposals.takeHeld(TERM, TIMEOUT / 2, Long.MAX_VALUE)).hasSize(2);
         assertThat(proposals.nextDeadline()).isLessThanOrEqualTo(TIMEOUT);
         proposals.expire(TIMEOUT);
         assertThat(answer.exceptionNow()).isInstanceOf(RaftException.OutcomeUnknown.class);
@@ -78,7 +79,7 @@ class PendingProposalsTest {
         take(0);
         proposals.loseLeader();
         assertThat(answer.exceptionNow()).isInstanceOf(RaftException.OutcomeUnknown.class);
-        assertThat(proposals.takeHeld(1, Long.MAX_VALUE)).isEmpty();
+        assertThat(proposals.takeHeld(TERM, 1, Long.MAX_VALUE)).isEmpty();
     }
 
     /** The one proposal is handed to a leader; returns its number. */
@@ -86,7 +87,7 @@ class PendingProposalsTest {
         if (proposals.size() == 0) {
             proposals.add(ByteBuffer.allocate(1), answer, now);
         }
-        List<Proposal> taken = proposals.takeHeld(now, Long.MAX_VALUE);
+        List<Proposal> taken = proposals.takeHeld(TERM, now, Long.MAX_VALUE);
         assertThat(taken).hasSize(1);
         return taken.getFirst().number();
     }

@@ -24,7 +24,8 @@ public final class HigherTermWins implements Scenario {
                 Terms are Raft's clock. To know which of two leaders is the old one, no server needs to know the time.
                 The old leader can do no harm meanwhile: its entries cannot reach a majority, because a majority has
                 already moved to a new term. When S1 heard from the new leader, its entry was replaced by the new
-                leader's, and its client was told that the outcome is unknown.
+                leader's, which was committed. So the old entry could never be committed, and S1 could safely forward the
+                command to S2, which committed it in term 2.
                 """);
     }
 
@@ -51,7 +52,7 @@ public final class HigherTermWins implements Scenario {
         stage.network().release();
         stage.passHeartbeats(3);
         stage.show();
-        stage.expect("the client of S1 was told that the outcome is unknown", request::isUnknown);
+        stage.expect("the client of S1 has its answer", request::isDone);
         stage.expectLog(1, stage.server(2).view().cells());
     }
 }
