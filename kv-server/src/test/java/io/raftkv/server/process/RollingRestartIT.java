@@ -23,14 +23,14 @@ class RollingRestartIT {
 
     @Test
     @Timeout(600)
-    void restartOfEachServerCostsAtMostTheWritesUnderWayAndNoEventLeaseOrLock() {
+    void restartOfEachServerCostsNoWriteEventLeaseOrLock() {
         try (var cluster = TestCluster.start(processes, TestMember.PATIENT_FOLLOWERS);
                 var dependents = Dependents.start(WATCHES, cluster.endpoints());
                 var writers = SteadyWriters.start(WRITERS, cluster.endpoints(), SteadyWriters.IMPATIENT)) {
             for (var member : cluster.members()) {
                 var phase = writers.begin("restart " + member.name());
                 awaitWrites(phase);
-                boolean hadToHandOver = cluster.awaitLeader().equals(member);
+                cluster.awaitLeader();
                 dependents.writeRound();
                 assertThat(cluster.stop(member)).isZero();
                 dependents.writeRound();
@@ -38,8 +38,7 @@ class RollingRestartIT {
                 cluster.awaitCaughtUp();
                 awaitWrites(phase);
                 System.out.println("restart " + member.name() + ": " + phase);
-                // Other members do not know the outcome of requests that they had forwarded to the former leader.
-                assertThat(phase.failures()).as(phase.toString()).isLessThanOrEqualTo(hadToHandOver ? WRITERS : 0);
+                assertThat(phase.failures()).as(phase.toString()).isZero();
             }
             writers.stop();
             dependents.check();

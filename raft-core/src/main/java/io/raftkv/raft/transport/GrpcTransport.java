@@ -33,6 +33,9 @@ public final class GrpcTransport implements SharedTransport {
 
     private static final long STOP_MILLIS = 300;
 
+    /** Longer than the second for which a server waits until a client has seen its GOAWAY. */
+    private static final long DRAIN_MILLIS = 1_500;
+
     /** More than all the fields around the entries or the snapshot chunk of a message. */
     private static final int ENVELOPE_BYTES = 256;
 
@@ -187,7 +190,7 @@ public final class GrpcTransport implements SharedTransport {
 
     /**
      * Stops sending and receiving. Returns when the threads have stopped, in less than a second, or after some seconds if
-     * a receiver blocks one. Must not be called by these threads.
+     * a receiver blocks one. Calls of {@link GrpcTransportConfig#services} get 1.5 s more to finish. Must not be called by these threads.
      */
     @Override
     public void close() {
@@ -200,10 +203,13 @@ public final class GrpcTransport implements SharedTransport {
         if (incoming != null) {
             incoming.close();
         }
-        servers.forEach(Server::shutdownNow);
-        for (var server : servers) {
-            awaitTermination(server);
+        if (!config.services().isEmpty()) {
+            // A GOAWAY tells their callers which calls were not processed, and can be sent elsewhere (RFC 9113, 6.8).
+            servers.forEach(Server::shutdown);
+            servers.forEach(server -> awaitTermination(server, DRAIN_MILLIS));
         }
+        servers.forEach(Server::shutdownNow);
+        servers.forEach(server -> awaitTermination(server, STOP_MILLIS));
         loops.close();
     }
 
@@ -230,9 +236,9 @@ public final class GrpcTransport implements SharedTransport {
         servers.add(server);
     }
 
-    private static void awaitTermination(Server server) {
+    private static void awaitTermination(Server server, long millis) {
         try {
-            server.awaitTermination(STOP_MILLIS, TimeUnit.MILLISECONDS);
+            server.awaitTermination(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -73,7 +73,8 @@ public final class PeerChannels {
 
     /**
      * Like {@link #open(InetSocketAddress)}, for many calls that may stay open. Pings detect a dead server within about
-     * 15 s. Listeners run on the connection's thread, so they must not block.
+     * 15 s. Listeners run on the connection's thread, so they must not block. gRPC repeats only calls that no server has
+     * processed, such as one that has crossed the GOAWAY of a server that stops.
      *
      * @param windowBytes how much each call may receive before it is read
      */
@@ -84,7 +85,6 @@ public final class PeerChannels {
                 .keepAliveWithoutCalls(true)
                 .flowControlWindow(windowBytes)
                 .directExecutor()
-                .disableRetry()
                 .build();
     }
 

@@ -191,8 +191,8 @@ public final class Forwarder implements AutoCloseable {
         }
 
         /**
-         * Finds the next machine, now or later. Only established connections count, because a call that fails on its
-         * way may have been executed, and so cannot be repeated.
+         * Finds the next machine, now or later. Only established connections count, so that no call waits for a machine
+         * that is down.
          */
         void next(Consumer<ManagedChannel> attempt, Runnable giveUp) {
             for (var url = untried.poll(); url != null && !isClosed; url = untried.poll()) {

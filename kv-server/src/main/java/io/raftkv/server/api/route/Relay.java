@@ -9,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.raftkv.client.Departure;
 import io.raftkv.server.api.admission.CommonName;
 import io.raftkv.server.api.admission.EncodedMessage;
 import io.raftkv.server.api.admission.ObservedCalls;
@@ -132,9 +133,10 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
         var passedOn = new Metadata();
         passedOn.merge(headers, PASSED_ON);
         passedOn.put(ForwardingService.ORIGIN, origin.build());
-        var call = channel.newCall(ForwardingService.CALL, options);
+        var departure = new Departure();
+        var call = channel.newCall(ForwardingService.CALL, options.withStreamTracerFactory(departure));
         replica = call;
-        call.start(new Responses(channel), passedOn);
+        call.start(new Responses(channel, departure), passedOn);
         call.request(1);
         early.forEach(call::sendMessage);
         if (isHalfClosed) {
@@ -240,9 +242,11 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
     /** From the other machine. */
     private final class Responses extends ClientCall.Listener<ByteString> {
         private final ManagedChannel machine;
+        private final Departure departure;
 
-        Responses(ManagedChannel machine) {
+        Responses(ManagedChannel machine, Departure departure) {
             this.machine = machine;
+            this.departure = departure;
         }
 
         @Override
@@ -341,6 +345,8 @@ final class Relay<Q> extends ServerCall.Listener<Q> {
                 tryNextMachine();
             } else if (verdict != null || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
                 end(status);
+            } else if (status.getCode() == Status.Code.UNAVAILABLE && !departure.isPossible()) {
+                tryNextMachine(); // this one has stopped before the call reached it
             } else {
                 end(
                         status.getCode() == Status.Code.RESOURCE_EXHAUSTED && hasSingleAnswer
