@@ -134,8 +134,8 @@ public final class KvServer implements AutoCloseable {
             // Checked before the peer port is used, because the user may have to choose other ports.
             ClientPorts.check(config);
         }
-        var identity = bootstrap.identify();
         RocksStore.loadLibrary(); // before Netty, which would create a mistyped temporary directory
+        var identity = bootstrap.identify(); // fixes the members for good, so what can be refused comes first
         var meters = parts.add(new Meters(Version.own(), Commit.id()));
         certificateExpiry.register(meters.registry());
         var discovery = new PeerDiscoveryService(identity, clock);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.KvClient;
 import io.raftkv.client.KvClientConfig;
+import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
@@ -17,11 +18,15 @@ import io.raftkv.server.config.KeyspaceSettings;
 import io.raftkv.server.config.LogLevel;
 import io.raftkv.server.config.RequestLimits;
 import io.raftkv.server.config.RequestLogs;
+import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.ServerTimers;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
 import io.raftkv.server.process.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -33,10 +38,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KvServerTest {
 
@@ -187,6 +196,35 @@ class KvServerTest {
             }
             assertThat(config.dataDir()).doesNotExist();
         }
+    }
+
+    /** The data would fix the members, although the operator may correct them, too. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--listen-client-urls=https://CLIENT --cert-file=missing --key-file=missing",
+                "--listen-client-urls=https://CLIENT --cert-file=CERT --key-file=KEY --trusted-ca-file=missing",
+                "--listen-peer-urls=https://PEER --peer-cert-file=missing --peer-key-file=KEY --peer-trusted-ca-file=CERT",
+                "--auth-token=jwt,sign-method=HS256,priv-key=missing"
+            })
+    void firstStartThatIsRefusedForAFileLeavesNoData(String flags) throws IOException {
+        var ports = freePorts(2);
+        var certificate = directory.resolve("cert");
+        var key = directory.resolve("key");
+        SelfSigned.create("CN=n1", List.of("127.0.0.1"), Duration.ofDays(1)).write(certificate, key);
+        var arguments = Stream.of(
+                        ("--data-dir=DATA --listen-client-urls=http://CLIENT --listen-peer-urls=http://PEER " + flags)
+                                .split(" "))
+                .map(flag -> flag.replace("CLIENT", "127.0.0.1:" + ports.get(0))
+                        .replace("PEER", "127.0.0.1:" + ports.get(1))
+                        .replace("=CERT", "=" + certificate)
+                        .replace("=KEY", "=" + key)
+                        .replace("=DATA", "=" + directory.resolve("data")))
+                .toList();
+        var config = ServerCommand.parse(arguments, Map.of(), new PrintWriter(Writer.nullWriter()));
+
+        assertThatThrownBy(() -> KvServer.start(config.orElseThrow()).close()).hasMessageContaining("missing");
+        assertThat(directory.resolve("data")).doesNotExist();
     }
 
     @Test

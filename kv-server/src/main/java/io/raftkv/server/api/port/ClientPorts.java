@@ -22,6 +22,7 @@ import io.raftkv.server.api.json.JsonMethods;
 import io.raftkv.server.api.route.Routes;
 import io.raftkv.server.budget.MemoryBudget;
 import io.raftkv.server.config.ClientConnections;
+import io.raftkv.server.config.ClientSecurity;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
 import io.raftkv.server.config.Url;
@@ -97,13 +98,16 @@ public final class ClientPorts implements AutoCloseable {
      * Checks that all ports can be opened, including those for peers, before anything is written for this
      * configuration. Leaves no port open.
      *
-     * @throws StartRefusedException if a port cannot be opened, with its URL, its flag and the reason
+     * @throws StartRefusedException if a port cannot be opened or a TLS file cannot be used, with its flag and the reason
      */
     public static void check(ServerConfig config) {
         try {
             Http2.chosen();
         } catch (IllegalArgumentException wrong) {
             throw new StartRefusedException(String.valueOf(wrong.getMessage()), wrong);
+        }
+        if (config.clientSecurity() instanceof ClientSecurity.Tls) { // a generated certificate would be written
+            var unused = ClientTls.contextOf(config, ClientTls.Versions.BOTH);
         }
         config.client().listen().forEach(url -> check(url, CLIENT_FLAG));
         config.keyspaces().urls().forEach(url -> check(url, KEYSPACE_FLAG));
