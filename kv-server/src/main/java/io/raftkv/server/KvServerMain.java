@@ -59,7 +59,7 @@ public final class KvServerMain {
                 start(config.get());
             }
         } catch (StartRefusedException refused) {
-            System.err.println("kv-server: " + refused.getMessage());
+            System.err.println("kv-server: " + refused.line());
             exit(REFUSED);
         } catch (MemberRemovedException removed) {
             System.err.println("kv-server: " + removed.getMessage());

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Settings that were written for an etcd start this server, too. */
@@ -53,6 +54,25 @@ class ExistingSettingsTest {
         return Files.readAllLines(Path.of("src/test/resources/etcd-flags.txt")).stream()
                 .filter(line -> line.startsWith("--"))
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "peer-transport-security:\n  peer-client-cert-auth: false",
+                "auto-compaction-mode: ''",
+                "auto-compaction-retention: ''",
+                "auth-token: ''",
+                "tls-min-version: ''",
+                "tls-max-version: ''",
+                "cipher-suites: []",
+                "log-level: ''",
+                "log-outputs: []",
+                "listen-metrics-urls: ''",
+                "feature-gates: ''"
+            })
+    void lineThatATemplateLeavesWithoutEffectIsTheSameAsNone(String line) throws IOException {
+        assertThat(parse(Map.of(), "--config-file=" + write(line + "\n"))).isEqualTo(parse(Map.of()));
     }
 
     @Test

@@ -105,7 +105,7 @@ public final class ConfigFile {
                 switch (name) {
                     case "allowed-cn", "allowed-cns" -> "peer-cert-allowed-cn";
                     case "allowed-hostname", "allowed-hostnames" -> "peer-cert-allowed-hostname";
-                    default -> "peer-" + name;
+                    default -> name.startsWith("peer-") ? name : "peer-" + name;
                 };
             case SOCKET_SECTION -> "socket-" + name;
             default -> name.equals("experimental-snapshot-catch-up-entries") ? "snapshot-catchup-entries" : name;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
@@ -88,6 +89,11 @@ final class FlagValues {
             throw new IllegalArgumentException(flag.name() + " has no default");
         }
         return value;
+    }
+
+    /** Like {@link #text}, for a flag whose empty value etcd accepts, and which means nothing else. */
+    String textUnlessEmpty(Flag flag) {
+        return text(flag).isEmpty() ? Objects.requireNonNull(flag.defaultValue()) : text(flag);
     }
 
     /**

@@ -247,7 +247,7 @@ final class ServerFlags {
                 new ServerConfig.LogKeeping(
                         values.longNumber(SNAPSHOT_COUNT), values.longNumber(SNAPSHOT_CATCHUP_ENTRIES)),
                 metricsUrls == null ? List.of() : Url.parseList(METRICS_URLS.name(), metricsUrls),
-                LogLevel.parse(values.text(LOG_LEVEL)),
+                LogLevel.parse(values.textUnlessEmpty(LOG_LEVEL)),
                 values.isOn(FAULT_INJECTION)
                         ? ServerConfig.FaultInjection.ENABLED
                         : ServerConfig.FaultInjection.DISABLED,
@@ -260,7 +260,8 @@ final class ServerFlags {
 
     private AuthSettings auth() {
         return new AuthSettings(
-                AuthTokenFlag.parse(values.text(AUTH_TOKEN), Duration.ofSeconds(values.longNumber(AUTH_TOKEN_TTL))),
+                AuthTokenFlag.parse(
+                        values.textUnlessEmpty(AUTH_TOKEN), Duration.ofSeconds(values.longNumber(AUTH_TOKEN_TTL))),
                 values.intNumber(BCRYPT_COST),
                 values.isOn(TlsFlags.CLIENT_CERT_AUTH)
                         ? AuthSettings.CommonNames.IDENTIFY_USERS

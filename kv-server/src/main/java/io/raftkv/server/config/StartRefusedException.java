@@ -1,5 +1,6 @@
 package io.raftkv.server.config;
 
+import io.raftkv.client.ctl.format.ControlCharacters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,5 +18,12 @@ public final class StartRefusedException extends RuntimeException {
     /** A refusal with its cause, if known. */
     public StartRefusedException(String message, @Nullable Throwable cause) {
         super(message, cause);
+    }
+
+    /** The message for a terminal, which would hide a control character in a value that it quotes. */
+    public String line() {
+        var message = String.valueOf(getMessage());
+        return ControlCharacters.escape(message)
+                + (message.contains("\r") ? "; \\x0d is a carriage return: save the settings with LF line ends" : "");
     }
 }

@@ -76,7 +76,10 @@ final class UpkeepFlags {
 
     private Retention retention() {
         var length = values.text(AUTO_COMPACTION_RETENTION);
-        var mode = values.text(AUTO_COMPACTION_MODE);
+        if (length.isEmpty()) {
+            return Retention.EVERYTHING;
+        }
+        var mode = values.textUnlessEmpty(AUTO_COMPACTION_MODE);
         boolean isNumber = length.matches("\\d+");
         return switch (mode) {
             case "periodic" -> {

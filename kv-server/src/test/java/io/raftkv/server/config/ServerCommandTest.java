@@ -282,6 +282,15 @@ class ServerCommandTest {
         assertThat(parse(Map.of("RAFTKV_" + name, "x")).name()).isEqualTo("default");
     }
 
+    @ParameterizedTest
+    @CsvSource({"ETCD_SNAPSHOT_COUNT, 100", "ETCD_INITIAL_CLUSTER_STATE, new", "RAFTKV_LOG_LEVEL, info"})
+    void carriageReturnInAValueIsNamed(String variable, String value) {
+        assertThatThrownBy(() -> parse(Map.of(variable, value + "\r")))
+                .isInstanceOfSatisfying(
+                        StartRefusedException.class,
+                        refused -> assertThat(refused.line()).contains(value + "\\x0d", "LF line ends"));
+    }
+
     @Test
     void dataDirectoryThatWasNotMeantLiterallyIsRefusedUnlessItExists(@TempDir Path parent) throws IOException {
         var withReturn = Map.of("RAFTKV_DATA_DIR", parent + "/d\r");
