@@ -87,7 +87,7 @@ class Reading {
     line(row, place, isLast) {
         this.fields.place = place;
         const written = this.parse(row);
-        if (written === null && isLast && row.startsWith("{") && !row.endsWith(",")) {
+        if (written === null && isLast && Reading.isCutOff(row)) {
             this.notes.push(`${place}: the last line is incomplete and is ignored`);
             return undefined;
         } else if (written === null) {
@@ -103,6 +103,22 @@ class Reading {
         }
         return shape === "step" ? FlatSteps.completed(line, this.fields)
             : shape.startsWith("core") ? {input: null, rules: [], effects: {}, ...line} : line;
+    }
+
+    /** Whether the line opens an object and ends before that is closed, as if its writer was killed. */
+    static isCutOff(row) {
+        let depth = 0;
+        let isInText = false;
+        for (let i = 0; i < row.length && (i === 0 || depth > 0); i++) {
+            if (row[i] === "\\") {
+                i++;
+            } else if (row[i] === '"') {
+                isInText = !isInText;
+            } else if (!isInText) {
+                depth += {"{": 1, "}": -1}[row[i]] ?? 0;
+            }
+        }
+        return depth > 0 && !(isInText && row.endsWith("}")); // that would rather be a missing quotation mark
     }
 
     /** Why a line is not an object. */

@@ -48,6 +48,22 @@ final class JsonLine {
         }
     }
 
+    /** Whether the line opens an object and ends before that is closed, as if its writer was killed. */
+    static boolean isCutOff(String row) {
+        int depth = 0;
+        boolean isInText = false;
+        for (int i = 0; i < row.length() && (i == 0 || depth > 0); i++) {
+            switch (row.charAt(i)) {
+                case '\\' -> i++;
+                case '"' -> isInText = !isInText;
+                case '{' -> depth += isInText ? 0 : 1;
+                case '}' -> depth -= isInText ? 0 : 1;
+                default -> {}
+            }
+        }
+        return depth > 0 && !(isInText && row.endsWith("}")); // that would rather be a missing quotation mark
+    }
+
     /** Why a line is not an object. */
     static String problem(String row) {
         if (!row.startsWith("{")) {

@@ -57,7 +57,7 @@ final class Reading {
             JsonObject written = JsonLine.parse(row, place);
             if (written != null) {
                 file.add(row, written, place);
-            } else if (i > 0 && i == rows.length - 1 && row.startsWith("{") && !row.endsWith(",")) {
+            } else if (i > 0 && i == rows.length - 1 && JsonLine.isCutOff(row)) {
                 notes.add(place + ": the last line is incomplete and is ignored");
             } else {
                 throw place.refusal(JsonLine.problem(row));

@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The explorer's {@code ForeignRecordingsTest} gives the page the same samples. */
 class ReadingTest {
@@ -70,6 +72,19 @@ class ReadingTest {
                 .contains(
                         "f:2: the unknown field \"commit\" is ignored",
                         "f:3: the last line is incomplete and is ignored");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"server\":2 \"term\":1}", "{\"server\":2,term\":1}", "{\"server\":2},", "{\"a\":None}"})
+    void lastLineThatIsCompleteButMalformedIsRefused(String line) {
+        assertThatThrownBy(() -> new RaftTrace().add("f", LEADER + line)).hasMessageContaining("f:2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{", "{\"server\":2,", "{\"log\":[{\"term\":1}", "{\"event\":\"}\\\"} a"})
+    void lastLineMayEndBeforeItsObjectIsClosed(String line) throws IOException {
+        assertThat(new RaftTrace().add("f", LEADER + line).check(NO_LIMIT).notes())
+                .contains("f:2: the last line is incomplete and is ignored");
     }
 
     @Test

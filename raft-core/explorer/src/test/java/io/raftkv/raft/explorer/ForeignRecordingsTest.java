@@ -51,6 +51,11 @@ class ForeignRecordingsTest {
     }
 
     @Test
+    void lastLineThatIsCompleteButMalformedIsRefused() throws IOException {
+        assertThat(open("\n{\"server\":2 \"term\":1}")).startsWith("f:2: expected one JSON object");
+    }
+
+    @Test
     void messagesGiveTheOrderOfConcatenatedLogs() throws IOException {
         assertThat(open(ownClocks)).isEmpty();
         assertThat(browser.evaluate("play.views.slice(1).map(view => view.title.replace(/.*step /, '')).join(' ')"))
