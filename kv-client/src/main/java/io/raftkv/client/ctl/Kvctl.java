@@ -19,6 +19,7 @@ import io.raftkv.client.ctl.format.OutputFormat;
 import io.raftkv.client.ctl.format.SimpleFormat;
 import io.raftkv.client.ctl.format.TableFormat;
 import io.raftkv.common.ShellWords;
+import io.raftkv.common.StandardOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -157,7 +158,7 @@ public final class Kvctl {
         Security.setProperty("keystore.type", "jks");
         // gRPC and Netty log errors of broken connections; the exception reports the same in one line.
         LogManager.getLogManager().reset();
-        System.exit(StandardOutput.checked("kvctl", runProcess(args)));
+        System.exit(StandardOutput.checked("kvctl", System.out, runProcess(args)));
     }
 
     private static int runProcess(String[] args) {

@@ -1,7 +1,7 @@
 package io.raftkv.server.backup.command;
 
 import io.raftkv.client.ctl.BadUsage;
-import io.raftkv.client.ctl.StandardOutput;
+import io.raftkv.common.StandardOutput;
 import io.raftkv.server.backup.restore.BackupException;
 import io.raftkv.server.config.LogOutput;
 import io.raftkv.server.config.StartRefusedException;
@@ -40,7 +40,7 @@ public final class Kvutl implements Runnable {
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] arguments) {
         LogOutput.useServerConfiguration();
-        System.exit(StandardOutput.checked("kvutl", run(arguments, System.out, System.err)));
+        System.exit(StandardOutput.checked("kvutl", System.out, run(arguments, System.out, System.err)));
     }
 
     /** Runs the command. The exit code is 0 for success, 1 for a failure, 2 for invalid usage. */

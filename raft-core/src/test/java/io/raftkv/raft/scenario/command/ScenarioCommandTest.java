@@ -54,6 +54,12 @@ class ScenarioCommandTest {
     }
 
     @Test
+    void allSaysThatItMakesNoRecording() {
+        run("all", "--recording");
+        assertThat(err.toString(UTF_8)).contains("name one scenario");
+    }
+
+    @Test
     void oneIsPlayedWithItsTranscript() {
         assertThat(run("first-election", "--seed=3")).isZero();
         assertThat(printed()).contains("RequestVote term=1 candidateId=S1", "What happened, and why");

@@ -2,6 +2,7 @@ package io.raftkv.raft.scenario.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.common.StandardOutput;
 import io.raftkv.raft.node.JsonTrace;
 import io.raftkv.raft.playback.ExplorerPage;
 import io.raftkv.raft.scenario.Audience;
@@ -49,7 +50,7 @@ public final class ScenarioCommand {
     }
 
     /**
-     * Runs the command and ends the process. The exit code is 0 if every scenario succeeded, 1 if one failed, and 2 if
+     * Runs the command and ends the process. The exit code is 0 if every scenario succeeded, 1 if one failed or the output was lost, and 2 if
      * the command line is invalid.
      */
     public static void main(String[] arguments) {
@@ -57,9 +58,7 @@ public final class ScenarioCommand {
         var out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, UTF_8);
         var err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
         var command = new ScenarioCommand(Catalogue.scenarios(), out, err, System.in, paintOnTerminal());
-        int code = command.run(List.of(arguments));
-        out.flush();
-        System.exit(code);
+        System.exit(StandardOutput.checked("scenario", out, command.run(List.of(arguments))));
     }
 
     /** The start script selects the JDK's own console, which is null without a terminal. */
@@ -82,7 +81,12 @@ public final class ScenarioCommand {
                 yield WELL;
             }
             case "list" -> list();
-            case "all" -> playAll(line.seed());
+            case "all" -> {
+                if (line.output() != CommandLine.Output.TRANSCRIPT) {
+                    err.println("scenario: 'all' prints only the outcomes; name one scenario for other output");
+                }
+                yield playAll(line.seed());
+            }
             default -> playOne(line);
         };
     }

@@ -1,7 +1,7 @@
-package io.raftkv.client.ctl;
+package io.raftkv.common;
 
-import io.raftkv.common.Internal;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -19,9 +19,11 @@ public final class StandardOutput {
     /**
      * The exit code of a program that has done its work: 1 instead of 0 if its output is incomplete, which is reported on
      * standard error. A reader that has closed its pipe, such as {@code head}, wanted no more.
+     *
+     * @param out writes to standard output, and is flushed
      */
-    public static int checked(String program, int exitCode) {
-        if (!System.out.checkError() || isPipe()) {
+    public static int checked(String program, PrintStream out, int exitCode) {
+        if (!out.checkError() || isPipe()) {
             return exitCode;
         }
         System.err.println(program + ": the command has run, but its output could not be written; is that disk full?");
