@@ -79,6 +79,11 @@ public sealed class HeldLock implements AutoCloseable permits Leadership {
         return turn.lease().remaining();
     }
 
+    /** Why {@link #remaining()} gets short, in the words of {@link #lossReason()}; with a server's last refusal, if any. */
+    public final String expiryReason() {
+        return turn.lease().reasonAtExpiry();
+    }
+
     /** Releases the lock. If no server can be reached, the lock becomes free when its lease expires. */
     @Override
     public final void close() {

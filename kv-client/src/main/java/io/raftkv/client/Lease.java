@@ -64,8 +64,7 @@ public final class Lease implements AutoCloseable {
         if (leases.isClosed()) {
             lost.complete("the client was closed");
         } else if (endNanos - now() <= 0) {
-            var refused = refusal;
-            lost.complete("its lease could not be renewed in time" + (refused == null ? "" : " (" + refused + ")"));
+            lost.complete(reasonAtExpiry());
         }
         return lost.isDone();
     }
@@ -88,6 +87,12 @@ public final class Lease implements AutoCloseable {
     @Nullable
     String lossReason() {
         return isLost() ? lost.join() : null;
+    }
+
+    /** The {@link #lossReason} if no further renewal succeeds. */
+    String reasonAtExpiry() {
+        var refused = refusal;
+        return "its lease could not be renewed in time" + (refused == null ? "" : " (" + refused + ")");
     }
 
     /** How long the lease lasts without another renewal; zero if it is lost. */

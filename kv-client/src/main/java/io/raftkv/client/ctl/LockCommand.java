@@ -98,9 +98,8 @@ final class LockCommand extends Subcommand implements Callable<Integer> {
             await(change, lock.remaining().minus(stopTime()));
         }
         boolean hasExited = !program.isAlive();
-        var reason = hasExited
-                ? confirm(client, lock)
-                : Objects.requireNonNullElse(lock.lossReason(), "its lease could not be renewed in time");
+        var reason =
+                hasExited ? confirm(client, lock) : Objects.requireNonNullElse(lock.lossReason(), lock.expiryReason());
         if (reason == null) {
             return program.exitValue();
         }

@@ -113,8 +113,10 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
             report(
                     Problem.NO_ANSWER,
                     "the servers run, but do not report their status: " + reasons,
-                    "check that --endpoints has client URLs, not those for metrics or for one keyspace. If the keyspace default requires users,"
-                            + " log in with --user or a client certificate");
+                    reasons.contains("authentication failed")
+                            ? "give --user a user of the keyspace default with its password, even with --keyspace"
+                            : "check that --endpoints has client URLs, not those for metrics or for one keyspace. If the keyspace default requires users,"
+                                    + " log in with --user or a client certificate");
         }
     }
 
