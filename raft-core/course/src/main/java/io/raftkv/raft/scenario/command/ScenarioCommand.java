@@ -50,8 +50,8 @@ public final class ScenarioCommand {
     }
 
     /**
-     * Runs the command and ends the process. The exit code is 0 if every scenario succeeded, 1 if one failed or the output was lost, and 2 if
-     * the command line is invalid.
+     * Runs the command and ends the process. The exit code is 0 if every scenario succeeded, 1 if one failed or the
+     * output was lost, and 2 if the command line is invalid.
      */
     public static void main(String[] arguments) {
         // UTF-8 whatever the locale says, because the diagrams need it and nearly every terminal supports it.
