@@ -42,8 +42,8 @@ fi
 #   LoopOptsCount to InlineSmallCode
 #                          spare the optimizing compiler 40 % of its work, with which it competes with the first clients. Its
 #                          code is as fast, because a server has few loops
-#   Tier2...NotifyFreqLog  keep the optimizing compiler away from a method until it has run 131,072 times: a few seconds under
-#                          full load, and many minutes at a hundred writes a second, where compiling costs more than it saves.
+#   Tier2...NotifyFreqLog  keep the optimizing compiler away from a method until it has run 32,768 times: a few seconds under
+#                          full load, and some minutes at a hundred writes a second. Sooner, it would slow the first clients.
 #                          They help only if the archive below was made with them, so RAFTKV_JAVA_OPTS cannot compare them
 #   AsyncDeflationInterval stops a thread of the JVM from waking four times a second in an idle server
 #   AOTAdapterCaching, AOTStubCaching
@@ -63,7 +63,7 @@ raftkv_exec_with_flags() {
     -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
     "-Draftkv.native-dir=$native" ${native:+"-Dio.netty.native.workdir=$native"} \
     -XX:LoopOptsCount=5 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=8 -XX:InlineSmallCode=1200 \
-    -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=20 -XX:TrimNativeHeapInterval=10000 \
+    -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=18 -XX:TrimNativeHeapInterval=10000 \
     -XX:AsyncDeflationInterval=10000 \
     -Xlog:disable -Xlog:all=warning:stderr:uptime,level,tags '-Xlog:cds*=off:stderr' "$@"
 }
@@ -78,7 +78,7 @@ else
 fi
 
 train() (
-  raftkv_say "preparing for the first start, which takes about $((load_seconds + 9)) s" 2>&3
+  raftkv_say "preparing for the first start, which takes about $((2 * load_seconds + 9)) s" 2>&3
   scratch=$(mktemp -d || mktemp -d "$cache/training.XXXXXX") || exit
   trap 'rm -rf "$scratch"' EXIT
   java_options='' raftkv_print_arguments=''

@@ -34,6 +34,10 @@ final class TrainingLoad {
     }
 
     private static final int LOOPS_PER_CLIENT = 8;
+
+    /** The JVM records a method only if it has compiled it, which takes a few hundred calls. */
+    private static final int LONE_REQUESTS = 600;
+
     private static final int REQUESTS_PER_KEY = 10;
     private static final int CLIENTS_PER_WATCH = 8;
     private static final ByteString SMALL = ByteString.copyFrom(new byte[256]);
@@ -49,6 +53,7 @@ final class TrainingLoad {
 
     /**
      * Sends requests for the given time, and then until every {@link Outcome} has occurred, however long that takes.
+     * Lone requests to the first client's server follow, and end early if they take as long again.
      *
      * @param prefix of all keys; there are no such keys yet
      */
@@ -70,7 +75,21 @@ final class TrainingLoad {
             }
         }
         loops.forEach(CompletableFuture::join);
+        load.oneAtATime(clients.getFirst(), prefix + "0/lone/", duration);
         watchers.forEach(Watcher::close);
+    }
+
+    /**
+     * Under load, a few large batches carry all requests. The JVM would then hardly see the code that runs once for each
+     * batch, which is most of what a lone request needs.
+     *
+     * @param limit ends it early on a slow disk, where each write waits for its own fsync
+     */
+    private void oneAtATime(KvClient client, String prefix, Duration limit) {
+        long begin = System.nanoTime();
+        for (int number = 0; number < LONE_REQUESTS && System.nanoTime() - begin < limit.toNanos(); number++) {
+            request(client, prefix, number).exceptionally(failure -> null).join();
+        }
     }
 
     private void readEvents(Watcher watcher) {

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  *
  * @param directory an existing directory for the data
  * @param load how long the server is under load, but at least until each kind of request has had its effect in its
- *     cluster; if zero, there is none
+ *     cluster. Lone requests can take as long again. If zero, there are no requests
  */
 public record TrainingRun(Path directory, Duration load) {
 
