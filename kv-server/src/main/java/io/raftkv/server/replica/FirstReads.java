@@ -26,12 +26,13 @@ final class FirstReads {
             RaftNode<?> node, Duration electionTimeout, Function<Duration, CompletableFuture<Void>> timer) {
         var caughtUp = afterCatchingUp(node);
         var hasNoLeader = new CompletableFuture<Void>();
-        var unused = timer.apply(electionTimeout.multipliedBy(WAIT_AT_FIRST_START))
-                .thenRun(() -> {
-                    if (node.status().leader() == 0) {
-                        hasNoLeader.complete(null);
-                    }
-                });
+        // Not multipliedBy, which would make each start compute the tables of BigDecimal.
+        var wait = Duration.ofNanos(WAIT_AT_FIRST_START * electionTimeout.toNanos());
+        var unused = timer.apply(wait).thenRun(() -> {
+            if (node.status().leader() == 0) {
+                hasNoLeader.complete(null);
+            }
+        });
         return CompletableFuture.anyOf(caughtUp, hasNoLeader);
     }
 }
