@@ -203,17 +203,26 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         service.onReady();
     }
 
+    /** Takes no lock for the status, because that wakes the connection's thread, which needs the lock to end the call. */
     @Override
-    public synchronized void close(Status status, Metadata trailers) {
+    public void close(Status status, Metadata trailers) {
+        if (markClosed()) {
+            super.close(status, trailers);
+        }
+    }
+
+    /** Returns false if the call was closed before. No headers or messages are sent afterwards. */
+    private synchronized boolean markClosed() {
         if (endOfWork != null) {
             endOfWork.cancel(false);
             charge.close();
         }
-        if (!isClosed) {
-            isClosed = true;
-            charge.setSending(endOfWork == null); // the client still has to read the status, unless it has left
-            super.close(status, trailers);
+        if (isClosed) {
+            return false;
         }
+        isClosed = true;
+        charge.setSending(endOfWork == null); // the client still has to read the status, unless it has left
+        return true;
     }
 
     /** A request stays in the queue of the log when its client gives up, and so must stay charged. */
