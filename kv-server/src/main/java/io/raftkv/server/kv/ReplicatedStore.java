@@ -32,6 +32,7 @@ import io.raftkv.server.state.KvResult;
 import io.raftkv.server.state.MvccStore;
 import io.raftkv.server.state.SpaceNeeded;
 import io.raftkv.server.state.TxnRoute;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -403,16 +404,16 @@ public final class ReplicatedStore {
 
     private <T extends Message> CompletableFuture<T> propose(
             InternalRequest request, Class<T> responseType, ResponseLimit room) {
-        var command = request.toByteString();
-        if (command.size() > maxRequestBytes) {
+        byte[] command = request.toByteArray();
+        if (command.length > maxRequestBytes) {
             return CompletableFuture.failedFuture(new KvException(KvError.REQUEST_TOO_LARGE));
         }
         if (!quota.admits(SpaceNeeded.by(request))) {
             return quota.refuse();
         }
         var times = RequestTimes.ofProposal(node);
-        int weight = request.hasRenewLeases() ? 0 : command.size(); // leases would expire while their renewal waits
-        return window.propose(weight, () -> node.propose(command.asReadOnlyByteBuffer(), times))
+        int weight = request.hasRenewLeases() ? 0 : command.length; // leases would expire while their renewal waits
+        return window.propose(weight, () -> node.propose(ByteBuffer.wrap(command), times))
                 .thenCompose(result -> answer(result, responseType, room));
     }
 

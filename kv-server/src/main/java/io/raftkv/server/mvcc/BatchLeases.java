@@ -65,6 +65,8 @@ public final class BatchLeases {
 
     /** Notifies the listener of all changes, after they were committed. */
     public void tell(LeaseListener listener) {
-        news.forEach(one -> one.accept(listener));
+        for (var change : news) {
+            change.accept(listener);
+        }
     }
 }

@@ -17,8 +17,16 @@ public final class Invariants {
      */
     public static void check(boolean holds, Supplier<String> message) {
         if (!holds) {
-            throw new InvariantViolation(message.get());
+            throw violation(message.get());
         }
+    }
+
+    /**
+     * What {@link #check} throws. Throw it directly in code that runs for every entry, where {@code check} would
+     * allocate a lambda each time until the JVM has optimized it.
+     */
+    public static InvariantViolation violation(String message) {
+        return new InvariantViolation(message);
     }
 
     /**

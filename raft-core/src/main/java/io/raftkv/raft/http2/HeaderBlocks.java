@@ -101,7 +101,7 @@ final class HeaderBlocks {
                 fields.add(value.toByteArray());
             }
         }
-        return InternalMetadata.newMetadata(fields.toArray(new byte[0][]));
+        return InternalMetadata.newMetadata(fields.toArray(new byte[fields.size()][]));
     }
 
     /** The status in the headers that end a call. */

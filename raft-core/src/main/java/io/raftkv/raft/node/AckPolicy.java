@@ -57,7 +57,7 @@ final class AckPolicy {
         for (Message message : whenDurable) {
             if (!(message instanceof Accepted answer) || answer.to() == answer.from()) {
                 waiting.add(message);
-            } else if (!answer.equals(last) || now - lastAt >= quietNanos) {
+            } else if (!repeatsLast(answer) || now - lastAt >= quietNanos) {
                 if (isDiskIdle) {
                     network.accept(answer);
                 } else {
@@ -69,6 +69,18 @@ final class AckPolicy {
             }
         }
         return waiting;
+    }
+
+    /**
+     * Compares all fields but the sender, which is this server. A record's {@code equals} is a chain of method handles,
+     * which is slow until the JVM has optimized it.
+     */
+    private boolean repeatsLast(Accepted answer) {
+        return last != null
+                && last.to() == answer.to()
+                && last.term() == answer.term()
+                && last.round() == answer.round()
+                && last.matchIndex() == answer.matchIndex();
     }
 
     /**

@@ -241,9 +241,10 @@ final class Applier<R> implements LoopBody {
             long begin = environment.nanoTime();
             List<R> results = stateMachine.apply(commands, position -> waiting.get(position) != null);
             metrics.stateMachineTook(environment.nanoTime() - begin);
-            Invariants.check(
-                    results.size() == commands.size(),
-                    () -> "the state machine answered " + results.size() + " of " + commands.size() + " commands");
+            if (results.size() != commands.size()) {
+                throw Invariants.violation(
+                        "the state machine answered " + results.size() + " of " + commands.size() + " commands");
+            }
             return results;
         } catch (RuntimeException | Error e) {
             failAll(waiting, new RaftException.OutcomeUnknown("the state machine failed: " + e, e));

@@ -162,7 +162,9 @@ final class ClientRequests<R> {
         if (reads.hasWaiting()) {
             step.accept(new Input.ReadRequested(reads.ask(now)));
         }
-        changes.submit(proposals::nextNumber, step);
+        if (changes.size() > 0) { // spares the usual turn a lambda
+            changes.submit(proposals::nextNumber, step);
+        }
         return !ready.isEmpty() && proposals.held() > 0;
     }
 

@@ -105,6 +105,9 @@ final class PendingReads {
 
     /** Gives up requests whose retry time has come, and fails reads whose time is up. */
     void expire(long now) {
+        if (now < nextDeadline()) {
+            return;
+        }
         boolean anyGivenUp = asked.values().removeIf(attempt -> {
             boolean givenUp = attempt.retryAt() <= now;
             if (givenUp) {
@@ -140,6 +143,9 @@ final class PendingReads {
     /** When {@link #expire} must be called next. */
     long nextDeadline() {
         long next = LoopBody.WHEN_WOKEN;
+        if (size == 0) {
+            return next;
+        }
         for (Asked attempt : asked.values()) {
             next = Math.min(next, attempt.retryAt());
         }

@@ -63,6 +63,9 @@ final class PendingTransfer {
 
     /** Answers the requests when the transfer has ended, or when their time is up. */
     void check(long now) {
+        if (waiting.isEmpty()) {
+            return;
+        }
         waiting.removeIf(next -> {
             boolean late = next.deadline() <= now;
             if (late) {
@@ -70,7 +73,7 @@ final class PendingTransfer {
             }
             return late;
         });
-        if (waiting.isEmpty() || raft.isHandingOver()) {
+        if (raft.isHandingOver()) {
             return;
         }
         if (raft.isLeader()) {

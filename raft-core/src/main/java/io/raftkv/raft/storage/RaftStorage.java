@@ -253,9 +253,10 @@ public final class RaftStorage implements AutoCloseable {
     private void append(List<LogEntry> entries) throws IOException {
         for (int i = 0; i < entries.size(); i++) {
             var entry = entries.get(i);
-            Invariants.check(
-                    entry.term() <= vote.term(),
-                    () -> "cannot append entry " + entry.position() + " because the disk has only term " + vote.term());
+            if (entry.term() > vote.term()) {
+                throw Invariants.violation(
+                        "cannot append entry " + entry.position() + " because the disk has only term " + vote.term());
+            }
             log.append(entry);
         }
     }

@@ -207,7 +207,7 @@ final class Segment implements AutoCloseable {
         long length = end <= allocatedTo ? end : Sector.atOrAfter(Math.max(wantedLength, end));
         long zeros = length - end;
         int zeroBuffers = Math.toIntExact((zeros + ZEROS.capacity() - 1) / ZEROS.capacity());
-        var sources = Arrays.copyOf(frames.toArray(new ByteBuffer[0]), frames.size() + zeroBuffers);
+        var sources = frames.toArray(new ByteBuffer[frames.size() + zeroBuffers]);
         for (int i = frames.size(); i < sources.length; i++) {
             sources[i] = ZEROS.slice(0, (int) Math.min(zeros, ZEROS.capacity()));
             zeros -= sources[i].capacity();

@@ -70,13 +70,14 @@ final class SegmentedLog implements AutoCloseable {
 
     /** Appends an entry. Not durable before {@link #sync}; the payload must not change until then. */
     void append(LogEntry entry) throws IOException {
-        Invariants.check(
-                entry.index() == lastIndex() + 1 && entry.term() >= summary.lastTerm(),
-                () -> "entry " + entry.position() + " cannot follow entry " + lastPosition());
-        Invariants.check(
-                entry.payload().remaining() <= Frame.MAX_PAYLOAD_BYTES,
-                () -> "entry " + entry.index() + " has " + entry.payload().remaining()
-                        + " bytes of payload, more than the limit of " + Frame.MAX_PAYLOAD_BYTES);
+        if (entry.index() != lastIndex() + 1 || entry.term() < summary.lastTerm()) {
+            throw Invariants.violation("entry " + entry.position() + " cannot follow entry " + lastPosition());
+        }
+        if (entry.payload().remaining() > Frame.MAX_PAYLOAD_BYTES) {
+            throw Invariants.violation(
+                    "entry " + entry.index() + " has " + entry.payload().remaining()
+                            + " bytes of payload, more than the limit of " + Frame.MAX_PAYLOAD_BYTES);
+        }
         int frameBytes = Frame.sizeOf(entry);
         if (!segments.last().hasRoomFor(frameBytes, options)) {
             beginNextSegment();

@@ -101,10 +101,8 @@ record MessageEncoder(Envelopes envelopes) implements Encoder<Message> {
         for (LogEntry entry : message.entries()) {
             index++;
             if (entry.index() != index) {
-                Invariants.check(
-                        false,
-                        () -> "entries of AppendEntries have a gap at " + entry.position() + " after "
-                                + message.prevLog());
+                throw Invariants.violation(
+                        "entries of AppendEntries have a gap at " + entry.position() + " after " + message.prevLog());
             }
         }
         return message.payloadBytes();

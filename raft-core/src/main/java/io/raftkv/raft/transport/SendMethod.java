@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.raftkv.raft.transport.proto.RaftProto;
 import io.raftkv.raft.transport.proto.RaftTransportGrpc;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -38,9 +39,16 @@ final class SendMethod {
         @Override
         public byte[] parse(InputStream stream) {
             try {
-                // If the stream's length is known, available() is the remaining length, so one array of the right size
-                // is enough.
-                return stream instanceof KnownLength ? stream.readNBytes(stream.available()) : stream.readAllBytes();
+                if (!(stream instanceof KnownLength)) {
+                    return stream.readAllBytes();
+                }
+                // available() is the remaining length here.
+                // readNBytes(int) would read a large message in pieces, and then copy them again.
+                var message = new byte[stream.available()];
+                if (stream.readNBytes(message, 0, message.length) < message.length) {
+                    throw new EOFException("the message is shorter than its " + message.length + " bytes");
+                }
+                return message;
             } catch (IOException e) {
                 throw Status.INTERNAL
                         .withDescription("cannot read a message")

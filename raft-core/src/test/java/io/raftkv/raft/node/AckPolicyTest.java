@@ -36,6 +36,20 @@ class AckPolicyTest {
     }
 
     @Test
+    void answerThatDiffersInAnyFieldIsSent() {
+        List<Message> answers = List.of(
+                ENTRY_7,
+                new Accepted(1, 3, 1, 0, 7),
+                new Accepted(1, 3, 2, 0, 7),
+                new Accepted(1, 3, 2, 1, 7),
+                new Accepted(1, 3, 2, 1, 8));
+
+        acks.thoseThatWait(answers, true, 0);
+
+        assertThat(sent).isEqualTo(answers);
+    }
+
+    @Test
     void newRoundIsConfirmedAtOnce() {
         Message nextRound = new Accepted(1, 2, 1, 1, 7);
 

@@ -166,13 +166,18 @@ public final class OpenCalls implements ServerInterceptor {
         public synchronized void close(Status status, Metadata trailers) {
             if (!hasEnded) {
                 hasEnded = true;
-                limit.explain(status);
-                var method = getMethodDescriptor().getFullMethodName();
-                if (hadNoEffect(status, method) && !trailers.containsKey(EFFECT)) {
-                    trailers.put(EFFECT, "none");
-                }
-                super.close(UnimplementedServices.explain(status, method), trailers);
+                super.close(status.isOk() ? status : explain(status, trailers), trailers);
             }
+        }
+
+        /** Tells the operator and the client more about a failure. */
+        private Status explain(Status failure, Metadata trailers) {
+            limit.explain(failure);
+            var method = getMethodDescriptor().getFullMethodName();
+            if (hadNoEffect(failure, method) && !trailers.containsKey(EFFECT)) {
+                trailers.put(EFFECT, "none");
+            }
+            return UnimplementedServices.explain(failure, method);
         }
 
         /** An earlier release, to which a call may be forwarded, answers {@code NO_SPACE} also after it has compacted. */
