@@ -119,7 +119,6 @@
         <include>jepsen-lite/examples/python/unique_ids.py</include>
         <include>kv-client</include>
         <include>kv-client/bin</include>
-        <include>kv-client/bin/.find-jdk.sh</include>
         <include>kv-client/bin/kvctl</include>
         <include>kv-server</include>
         <include>kv-server/bin</include>
