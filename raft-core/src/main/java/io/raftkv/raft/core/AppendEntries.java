@@ -32,4 +32,11 @@ public record AppendEntries(
     public long payloadBytes() {
         return LogEntry.sizeOf(entries);
     }
+
+    @Override
+    public String toString() {
+        return DebugText.message(
+                this,
+                "prevLog=" + prevLog + ", entries=" + entries + ", leaderCommit=" + leaderCommit + ", round=" + round);
+    }
 }

@@ -15,7 +15,12 @@ public sealed interface AppendEntriesResponse extends Message {
      * @param round the request's round
      * @param matchIndex index of the last entry that the request covered
      */
-    record Accepted(long from, long to, long term, long round, long matchIndex) implements AppendEntriesResponse {}
+    record Accepted(long from, long to, long term, long round, long matchIndex) implements AppendEntriesResponse {
+        @Override
+        public String toString() {
+            return DebugText.message(this, "round=" + round + ", matchIndex=" + matchIndex);
+        }
+    }
 
     /**
      * The follower's log does not contain the request's {@code prevLog}.
@@ -29,7 +34,12 @@ public sealed interface AppendEntriesResponse extends Message {
      *     {@code prevLogIndex} and its term at most {@code prevLogTerm}
      */
     record Rejected(long from, long to, long term, long round, long prevLogIndex, LogPosition hint)
-            implements AppendEntriesResponse {}
+            implements AppendEntriesResponse {
+        @Override
+        public String toString() {
+            return DebugText.message(this, "round=" + round + ", prevLogIndex=" + prevLogIndex + ", hint=" + hint);
+        }
+    }
 
     /**
      * The request came from a leader of an earlier term, which learns the current one from this answer (P 5.1).

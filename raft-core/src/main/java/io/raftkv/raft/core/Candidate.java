@@ -50,6 +50,6 @@ final class Candidate implements Role {
 
     @Override
     public String toString() {
-        return "candidate with votes " + votesGranted;
+        return "candidate with votes " + DebugText.servers(votesGranted);
     }
 }

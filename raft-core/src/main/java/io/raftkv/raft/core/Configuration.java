@@ -203,12 +203,13 @@ public record Configuration(
     /** Short: omits empty lists. */
     @Override
     public String toString() {
-        var text = new StringBuilder(isJoint() ? oldVoters + "+" + voters : voters.toString());
+        var text = new StringBuilder(isJoint() ? DebugText.servers(oldVoters) + "+" : "");
+        text.append(DebugText.servers(voters));
         if (!learners.isEmpty()) {
-            text.append(" learners ").append(learners);
+            text.append(" learners ").append(DebugText.servers(learners));
         }
         if (!joining.isEmpty()) {
-            text.append(" joining ").append(joining);
+            text.append(" joining ").append(DebugText.servers(joining));
         }
         return text.toString();
     }

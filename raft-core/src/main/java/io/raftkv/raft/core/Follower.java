@@ -152,6 +152,6 @@ final class Follower implements Role {
 
     @Override
     public String toString() {
-        return leader == 0 ? "follower without a leader" : "follower of " + leader;
+        return leader == 0 ? "follower without a leader" : "follower of " + DebugText.server(leader);
     }
 }

@@ -21,4 +21,9 @@ public record ForwardedProposals(long from, long to, long term, List<Proposal> p
         }
         return bytes;
     }
+
+    @Override
+    public String toString() {
+        return DebugText.message(this, "proposals=" + proposals);
+    }
 }

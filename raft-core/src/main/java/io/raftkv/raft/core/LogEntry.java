@@ -22,8 +22,6 @@ public record LogEntry(long index, long term, EntryType type, long proposer, lon
     /** The size of an entry without its payload, in bytes. Limits include it, so that empty entries count as well. */
     public static final int OVERHEAD_BYTES = 64;
 
-    private static final int LONGEST_SHOWN_COMMAND = 32;
-
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     /** The entry that opens a leader's term (P 8). */
@@ -67,23 +65,6 @@ public record LogEntry(long index, long term, EntryType type, long proposer, lon
     /** Short, because lists of entries are printed in one line, such as {@code 5/t2 "x=1"} for index 5 and term 2. */
     @Override
     public String toString() {
-        return position() + " " + (type == EntryType.COMMAND ? describe(payload) : type);
-    }
-
-    /** A command in quotes if it is short and printable ASCII, and otherwise its size. */
-    static String describe(ByteBuffer command) {
-        String size = "(" + command.remaining() + " B)";
-        if (command.remaining() > LONGEST_SHOWN_COMMAND) {
-            return size;
-        }
-        var text = new StringBuilder();
-        for (int at = command.position(); at < command.limit(); at++) {
-            byte character = command.get(at);
-            if (character < ' ' || character > '~') {
-                return size;
-            }
-            text.append((char) character);
-        }
-        return "\"" + text + "\"";
+        return position() + " " + (type == EntryType.COMMAND ? DebugText.command(payload) : type);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkv.raft.core;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -96,6 +97,8 @@ final class Peers {
 
     @Override
     public String toString() {
-        return peers.toString();
+        var named = new LinkedHashMap<String, Peer>();
+        peers.forEach((id, peer) -> named.put(DebugText.server(id), peer));
+        return named.toString();
     }
 }

@@ -56,6 +56,6 @@ final class PreCandidate implements Role {
 
     @Override
     public String toString() {
-        return "pre-candidate with promised votes " + votesPromised;
+        return "pre-candidate with promised votes " + DebugText.servers(votesPromised);
     }
 }

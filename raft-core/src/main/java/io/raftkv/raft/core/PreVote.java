@@ -24,4 +24,9 @@ public record PreVote(long from, long to, long term, LogPosition lastLog) implem
     public PreVoteResponse denied(long voterTerm) {
         return new PreVoteResponse(to, from, voterTerm, false);
     }
+
+    @Override
+    public String toString() {
+        return DebugText.message(this, "lastLog=" + lastLog);
+    }
 }

@@ -8,4 +8,9 @@ package io.raftkv.raft.core;
  * @param term the current term of the server that was asked
  * @param voteGranted whether it would vote for the server that asked
  */
-public record PreVoteResponse(long from, long to, long term, boolean voteGranted) implements Message {}
+public record PreVoteResponse(long from, long to, long term, boolean voteGranted) implements Message {
+    @Override
+    public String toString() {
+        return DebugText.message(this, "voteGranted=" + voteGranted);
+    }
+}

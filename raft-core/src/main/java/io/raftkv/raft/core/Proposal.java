@@ -23,6 +23,6 @@ public record Proposal(long number, ByteBuffer payload) {
     /** Short, such as {@code #7 "x=1"} for number 7, or {@code #7 (12 B)} for 12 bytes that are not text. */
     @Override
     public String toString() {
-        return "#" + number + " " + LogEntry.describe(payload);
+        return "#" + number + " " + DebugText.command(payload);
     }
 }

@@ -390,6 +390,7 @@ public final class Raft {
 
     @Override
     public String toString() {
-        return "S" + self() + " currentTerm=" + currentTerm + " votedFor=" + votedFor + ", " + role + ", " + log;
+        return DebugText.server(self(), "S") + " currentTerm=" + currentTerm + " votedFor=" + DebugText.server(votedFor)
+                + ", " + role + ", " + log;
     }
 }

@@ -31,4 +31,9 @@ public record RequestVote(long from, long to, long term, LogPosition lastLog, Re
     public RequestVoteResponse denied(long voterTerm) {
         return new RequestVoteResponse(to, from, voterTerm, false);
     }
+
+    @Override
+    public String toString() {
+        return DebugText.message(this, "lastLog=" + lastLog + ", reason=" + reason);
+    }
 }

@@ -8,4 +8,9 @@ package io.raftkv.raft.core;
  * @param term the voter's term, for the candidate to update itself
  * @param voteGranted whether the candidate received the vote
  */
-public record RequestVoteResponse(long from, long to, long term, boolean voteGranted) implements Message {}
+public record RequestVoteResponse(long from, long to, long term, boolean voteGranted) implements Message {
+    @Override
+    public String toString() {
+        return DebugText.message(this, "voteGranted=" + voteGranted);
+    }
+}

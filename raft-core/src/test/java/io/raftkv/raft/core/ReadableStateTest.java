@@ -39,6 +39,34 @@ class ReadableStateTest {
             effects -> effects.sendSnapshot(new InstallSnapshot(1, 2, 1, SNAPSHOT)));
 
     @Test
+    void programCanGiveWordsForItsServersAndCommands() {
+        var at = new LogPosition(4, 2);
+        var append = new AppendEntries(1, 2, 3, at, List.of(LogEntry.command(5, 3, 1, proposal("x"))), 4, 6);
+        var vote = new RequestVote(1, 2, 3, at, RequestVote.Reason.ELECTION_TIMEOUT);
+        var preVote = new PreVote(1, 2, 3, at);
+        DebugText.use(Map.of(1L, "n1", 2L, "n2"), command -> "put " + (char) command.get());
+        try {
+            assertThat(append)
+                    .hasToString(
+                            "AppendEntries[from=n1, to=n2, term=3, prevLog=4/t2, entries=[5/t3 put x], leaderCommit=4, round=6]");
+            assertThat(List.of(
+                            append,
+                            append.accepted(5),
+                            append.rejected(at),
+                            vote,
+                            vote.granted(),
+                            preVote,
+                            preVote.granted(),
+                            new ForwardedProposals(1, 2, 3, List.of())))
+                    .allSatisfy(message -> assertThat(message.toString()).contains("=n1", "=n2"));
+            assertThat(Solo.leader().raft().toString()).startsWith("n1 ").contains("votedFor=n1", "{n2=", ", 3=");
+            assertThat(Configuration.of(1L, 2L, 3L)).hasToString("[n1, n2, 3]");
+        } finally {
+            DebugText.use(Map.of(), DebugText::plain);
+        }
+    }
+
+    @Test
     void serverShowsItsTermItsVoteItsRoleAndItsLog() {
         assertThat(Solo.follower(1).raft())
                 .hasToString("S1 currentTerm=1 votedFor=0, follower of 2, log [1/t1 \"\"] commitIndex=0");
