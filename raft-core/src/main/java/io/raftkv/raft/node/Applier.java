@@ -3,6 +3,7 @@ package io.raftkv.raft.node;
 import io.raftkv.raft.core.EntryType;
 import io.raftkv.raft.core.Invariants;
 import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.node.StepObserver.Stage;
 import io.raftkv.raft.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,7 @@ final class Applier<R> implements LoopBody {
     private final StateMachine<R> stateMachine;
     private final RaftMetrics metrics;
     private final Environment environment;
+    private final StepObserver observer;
     private final Runnable onRoom;
     private final Loop loop;
 
@@ -96,6 +98,7 @@ final class Applier<R> implements LoopBody {
         this.maxBytesAhead = maxBytesAhead;
         this.metrics = metrics;
         this.environment = environment;
+        this.observer = environment.observer();
         this.onRoom = onRoom;
         this.loop = environment.newLoop("raft-applier", new FailStop(this, onFailure));
     }
@@ -221,11 +224,12 @@ final class Applier<R> implements LoopBody {
         }
         List<R> results = commands.isEmpty() ? List.of() : callStateMachine(commands, waiting);
         appliedIndex = gathered.getLast().entries().getLast().index();
+        observer.reached(Stage.APPLIED, gathered.getLast().entries().getLast());
         metrics.applied(commands.size());
         for (int i = 0; i < commands.size(); i++) {
             CompletableFuture<R> answer = waiting.get(i);
-            if (answer != null) {
-                answer.complete(results.get(i));
+            if (answer != null && answer.complete(results.get(i))) {
+                observer.reached(Stage.ANSWERED, commands.get(i));
             }
         }
         unappliedBytes.addAndGet(-bytes);

@@ -3,11 +3,14 @@ package io.raftkv.raft.node;
 import io.raftkv.common.Internal;
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.storage.FileTrouble;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +33,10 @@ import org.slf4j.LoggerFactory;
  * <p>When a node starts, its line has no input and no rules, an empty {@code before}, and in {@code after} all fields of
  * {@link ServerState} and the {@code terms} of {@link StepObserver.Start}. A {@link TraceFile} can add the server's
  * {@code name}.
+ *
+ * <p>A {@link TraceFile} has two more fields, after {@code effects}. In each step of a leader, {@code followers} has the
+ * {@code server}, {@code nextIndex} and {@code matchIndex} of each. A line with {@code reached} has the {@code stage},
+ * {@code index} and {@code term} of {@link StepObserver#reached}; otherwise it looks like a step that does nothing.
  *
  * <p>A record, such as an input or a message, is an object: {@code kind} is its name without the package, such as
  * {@code AppendEntriesResponse.Accepted}, and the other fields are its components. An enum constant is written as its
@@ -101,8 +108,21 @@ public final class JsonTrace implements StepObserver {
         return Json.line(fields);
     }
 
+    static String lineOf(long server, long now, Stage stage, LogPosition entry) {
+        var fields = begin(server, now, null, new Effects());
+        fields.put("reached", new TreeMap<>(Map.of("stage", stage, "index", entry.index(), "term", entry.term())));
+        addDifferences(fields, Map.of(), Map.of());
+        return Json.line(fields);
+    }
+
     static String lineOf(Step step, CommandText commands) {
+        return lineOf(step, List.of(), commands);
+    }
+
+    static String lineOf(Step step, List<PeerProgress> followers, CommandText commands) {
         var fields = begin(step.server(), step.now(), step.input(), step.effects());
+        addUnlessEmpty(
+                fields, "followers", followers.stream().map(JsonTrace::of).toList());
         addDifferences(fields, Json.components(step.before()), Json.components(step.after()));
         return Json.line(fields, commands);
     }
@@ -115,6 +135,11 @@ public final class JsonTrace implements StepObserver {
         fields.put("rules", effects.rules());
         fields.put("effects", of(effects));
         return fields;
+    }
+
+    private static Map<String, Object> of(PeerProgress peer) {
+        return new TreeMap<>(
+                Map.of("server", peer.server(), "nextIndex", peer.nextIndex(), "matchIndex", peer.matchIndex()));
     }
 
     private static Map<String, Object> of(Effects effects) {

@@ -4,6 +4,7 @@ import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
 import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.Message;
+import io.raftkv.raft.node.StepObserver.Stage;
 import io.raftkv.raft.storage.Participants;
 import io.raftkv.raft.storage.RaftStorage;
 import io.raftkv.raft.transport.Transport;
@@ -88,6 +89,7 @@ final class LogWriter implements LoopBody {
     private final DurableLog log;
     private final long maxBytesPerFsync;
     private final Transport transport;
+    private final StepObserver observer;
     private final long self;
     private final Listener listener;
     private final Loop loop;
@@ -110,6 +112,7 @@ final class LogWriter implements LoopBody {
         this.log = log;
         this.maxBytesPerFsync = maxBytesPerFsync;
         this.transport = environment.transport();
+        this.observer = environment.observer();
         this.self = self;
         this.listener = listener;
         this.loop = environment.newLoop("raft-log-writer", new FailStop(this, onFailure));
@@ -194,6 +197,11 @@ final class LogWriter implements LoopBody {
     private void acknowledge(List<Job.Write> durable) {
         var toSelf = new ArrayList<Message>();
         for (Job.Write write : durable) {
+            for (Effects.Write part : write.writes()) {
+                if (part instanceof Effects.Write.Append(var entries)) {
+                    observer.reached(Stage.FSYNCED, entries.getLast());
+                }
+            }
             for (Message message : write.thenSend()) {
                 if (message.to() == self) {
                     toSelf.add(message);

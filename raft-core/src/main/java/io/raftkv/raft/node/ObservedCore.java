@@ -48,7 +48,9 @@ final class ObservedCore {
         var before = ServerState.of(raft);
         step.accept(ofStep);
         if (input != null || !ofStep.isEmpty()) {
-            observer.stepped(new StepObserver.Step(raft.self(), now, input, ofStep, before, ServerState.of(raft)));
+            observer.stepped(
+                    new StepObserver.Step(raft.self(), now, input, ofStep, before, ServerState.of(raft)),
+                    raft.progress());
             if (observer.wantsState()) {
                 observer.started(StepObserver.Start.of(raft, now));
             }

@@ -2,14 +2,16 @@ package io.raftkv.raft.node;
 
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
+import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.core.Raft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Observes each step of a node's core: its input, the rules that it applied, its effects, and how the server's state
- * changed. Called by the node's consensus loop, and must not block.
+ * changed. Called by the node's consensus loop, except for {@link #reached}, and must not block.
  */
 @FunctionalInterface
 public interface StepObserver {
@@ -56,6 +58,16 @@ public interface StepObserver {
         }
     }
 
+    /** What a node does with entries outside its core. */
+    enum Stage {
+        /** The log is durable up to the entry. */
+        FSYNCED,
+        /** The state machine has applied the log up to the entry. */
+        APPLIED,
+        /** The entry was proposed at this node, and its result is passed to the caller that waits for it. */
+        ANSWERED
+    }
+
     /** Called before the first step, and whenever {@link #wantsState} asks for it. */
     default void started(Start start) {}
 
@@ -66,4 +78,12 @@ public interface StepObserver {
 
     /** Called after each step. */
     void stepped(Step step);
+
+    /** Called after each step, with the progress of the followers if the server leads. By default, ignores that. */
+    default void stepped(Step step, List<PeerProgress> followers) {
+        stepped(step);
+    }
+
+    /** An entry has reached a stage. Called by the log writer and the applier, concurrently with all methods. */
+    default void reached(Stage stage, LogEntry entry) {}
 }

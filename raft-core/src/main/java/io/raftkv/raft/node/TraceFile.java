@@ -2,12 +2,15 @@ package io.raftkv.raft.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkv.raft.core.LogEntry;
+import io.raftkv.raft.core.PeerProgress;
 import io.raftkv.raft.storage.FileTrouble;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Times are those of the machine's monotonic clock, whatever clock the node uses, so the traces of all nodes on one
  * machine can be merged.
  *
- * <p>Used by one thread. If a line cannot be written, the trace ends there and the server continues.
+ * <p>Used by the threads of one node. If a line cannot be written, the trace ends there and the server continues.
  */
 public final class TraceFile implements StepObserver, AutoCloseable {
 
@@ -30,7 +33,12 @@ public final class TraceFile implements StepObserver, AutoCloseable {
     private final CommandText commands;
     private OutputStream out = OutputStream.nullOutputStream();
     private String name = "";
+    private long server;
     private long written;
+
+    /** Set only after a step, when the node can report the state with which the next file begins. */
+    private boolean isFull;
+
     private boolean ended;
 
     private TraceFile(Path file, long maxBytes, CommandText commands) {
@@ -78,28 +86,39 @@ public final class TraceFile implements StepObserver, AutoCloseable {
     }
 
     @Override
-    public boolean wantsState() {
-        return written >= maxBytes && !ended;
+    public synchronized boolean wantsState() {
+        return isFull && !ended;
     }
 
     @Override
-    public void started(Start start) {
-        write(
-                start.server(),
-                JsonTrace.lineOf(new Start(start.server(), System.nanoTime(), start.state(), start.terms()), name));
+    public synchronized void started(Start start) {
+        server = start.server();
+        write(JsonTrace.lineOf(new Start(server, System.nanoTime(), start.state(), start.terms()), name), isFull);
+        isFull = false;
     }
 
     @Override
     public void stepped(Step step) {
-        write(step.server(), JsonTrace.lineOf(step.at(System.nanoTime()), commands));
+        stepped(step, List.of());
     }
 
-    private void write(long server, String line) {
+    @Override
+    public synchronized void stepped(Step step, List<PeerProgress> followers) {
+        write(JsonTrace.lineOf(step.at(System.nanoTime()), followers, commands), isFull);
+        isFull = written >= maxBytes;
+    }
+
+    @Override
+    public synchronized void reached(Stage stage, LogEntry entry) {
+        write(JsonTrace.lineOf(server, System.nanoTime(), stage, entry.position()), /* beginsFile= */ false);
+    }
+
+    private void write(String line, boolean beginsFile) {
         if (ended) {
             return;
         }
         try {
-            if (written >= maxBytes) {
+            if (beginsFile) {
                 beginFile();
             }
             byte[] bytes = line.getBytes(UTF_8);
@@ -116,7 +135,7 @@ public final class TraceFile implements StepObserver, AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         ended = true;
         out.close();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.Configuration;
 import io.raftkv.raft.core.Input;
+import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.Raft;
 import io.raftkv.raft.core.RaftConfig;
@@ -42,6 +43,24 @@ class TraceFileTest {
         assertThat(earlier.getLast()).doesNotContain(WHOLE_STATE).endsWith("}}");
         assertThat(Files.size(directory.resolve("trace.1"))).isBetween(5_000L, 8_000L);
         assertThat(Files.list(directory)).hasSize(2);
+    }
+
+    @Test
+    void stageThatAnotherThreadReportsNeverBeginsAFile() throws IOException {
+        Path file = directory.resolve("trace");
+        try (var trace = TraceFile.open(file, 1)) {
+            var config = RaftConfig.of(1, Configuration.of(1L, 2L, 3L));
+            var core = new ObservedCore(new Raft(config, PersistentState.EMPTY, new SplittableRandom(1), 0), trace, 0);
+            trace.reached(StepObserver.Stage.FSYNCED, LogEntry.noOp(5, 2));
+            core.step(10 * SECOND, new Input.Tick());
+        }
+
+        assertThat(Files.readAllLines(directory.resolve("trace.1")))
+                .hasSize(3)
+                .element(1)
+                .asString()
+                .contains("\"reached\":{\"index\":5,\"stage\":\"FSYNCED\",\"term\":2}");
+        assertThat(Files.readAllLines(file)).singleElement().asString().contains(WHOLE_STATE);
     }
 
     @Test
