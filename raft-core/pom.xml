@@ -216,6 +216,8 @@
         <targetPath>io/raftkv/raft/playback/source</targetPath>
         <includes>
           <include>io/raftkv/raft/core/*.java</include>
+          <include>io/raftkv/raft/node/Applier.java</include>
+          <include>io/raftkv/raft/node/LogWriter.java</include>
         </includes>
       </resource>
     </resources>

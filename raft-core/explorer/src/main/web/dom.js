@@ -1,11 +1,15 @@
+/** The properties with which each element was last described. */
+const described = new WeakMap();
+
 /** Creates an element. Properties beginning with "on" are listeners, "data" and "style" are objects, null is left out. */
 function el(tag, properties = {}, ...children) {
     const element = document.createElement(tag);
+    described.set(element, properties);
     for (const [name, value] of Object.entries(properties)) {
         if (value === null || value === undefined || value === false) {
             continue;
         } else if (name.startsWith("on")) {
-            element.addEventListener(name.slice(2), value);
+            element[name] = value;
         } else if (name === "data") {
             Object.assign(element.dataset, value);
         } else if (name === "style") {
@@ -18,13 +22,62 @@ function el(tag, properties = {}, ...children) {
     return element;
 }
 
-/** Replaces the content of an element. The focus stays on the element with the same data-key. */
+/**
+ * Makes the content of an element look like these children. Nodes that are there already are updated and not replaced, so a
+ * click in progress, the focus, a selection and scroll positions survive. Items of a list that changes need a data-key.
+ */
 function fill(element, ...children) {
     const key = element.contains(document.activeElement) ? document.activeElement.dataset.key : undefined;
-    element.replaceChildren(...children.flat(Infinity).filter(child => child));
-    if (key) {
+    updateChildren(element, el("div", {}, children.flat(Infinity).filter(child => child)));
+    if (key && !element.contains(document.activeElement)) {
         element.querySelector(`[data-key="${CSS.escape(key)}"]`)?.focus({preventScroll: true});
     }
+}
+
+function updateChildren(parent, wanted) {
+    const identity = node => `${node.nodeName} ${node.dataset?.key ?? node.classList?.[0]}`;
+    const unused = Map.groupBy(parent.childNodes, identity);
+    const nodes = [...wanted.childNodes].map(node => {
+        const existing = unused.get(identity(node))?.shift();
+        return existing ? updateNode(existing, node) : node;
+    });
+    [...unused.values()].flat().forEach(node => node.remove());
+    let next = parent.firstChild;
+    for (const node of nodes) {
+        if (node === next) {
+            next = next.nextSibling;
+        } else {
+            parent.insertBefore(node, next);
+        }
+    }
+}
+
+function updateNode(node, wanted) {
+    if (node instanceof Text) {
+        if (node.data !== wanted.data) {
+            node.data = wanted.data;
+        }
+        return node;
+    }
+    const [before, after] = [described.get(node) ?? {}, described.get(wanted) ?? {}];
+    described.set(node, after);
+    Object.keys({...before, ...after}).filter(name => name.startsWith("on")).forEach(name => node[name] = wanted[name]);
+    if (node instanceof HTMLDetailsElement && before.open === after.open) {
+        wanted.open = node.open; // as the reader has left it
+    }
+    node.getAttributeNames().filter(name => !wanted.hasAttribute(name)).forEach(name => node.removeAttribute(name));
+    for (const {name, value} of wanted.attributes) {
+        if (node.getAttribute(name) !== value) {
+            node.setAttribute(name, value);
+        }
+    }
+    updateChildren(node, wanted);
+    return node;
+}
+
+/** Whether the reader holds a control down. If it moved or vanished now, the click would be lost. */
+function isPressing() {
+    return document.querySelector(":is(button, summary, td.entry):active") !== null;
 }
 
 /** A name for a button that shows only a sign. */

@@ -33,8 +33,8 @@ const EXPERIMENTS = [
         },
         steps: [
             ["Isolate the leader, and write there at once", async run => {
-                await run.fault("isolate", run.leader);
-                return `${await run.put(run.leader, "side", "minority")}; ${await run.newLeader()}`;
+                const answer = await run.live.putDuring(["isolate", run.leader], run.leader, "side", "minority");
+                return `${answer}; ${await run.newLeader()}`;
             }],
             ["Write at the new leader", run => run.put(run.successor, "side", "majority")],
             ["Heal the network", run => run.fault("heal").then(() => run.told(`${run.leader} discards`))],
@@ -73,8 +73,8 @@ const EXPERIMENTS = [
         },
         steps: [
             ["Lose all messages to the leader, and write there", async run => {
-                await run.fault("partition-one-way", run.others.join(","), run.leader);
-                return `${await run.put(run.leader, "payment", run.unique)}; ${await run.newLeader()}`;
+                const fault = ["partition-one-way", run.others.join(","), run.leader];
+                return `${await run.live.putDuring(fault, run.leader, "payment", run.unique)}; ${await run.newLeader()}`;
             }],
             ["Read at the new leader", run => run.get(run.successor, "payment", run.unique)],
             ["Heal the network", run => run.fault("heal")],
@@ -102,10 +102,10 @@ const EXPERIMENTS = [
 
 /** The experiment that the reader has chosen. Its first step is offered when they have made a prediction. */
 class Experiments extends Lesson {
-    static LONGEST_WAIT = 60_000;
+    static LONGEST_WAIT = 120_000;
 
     constructor(root, play, live) {
-        super(root, play, null, null, announce);
+        super(root, play, null, null, null, announce);
         this.live = live;
     }
 
@@ -119,7 +119,7 @@ class Experiments extends Lesson {
 
     choose(id) {
         this.begin(id);
-        this.show();
+        this.live.resume();
     }
 
     get isDone() {
@@ -130,6 +130,10 @@ class Experiments extends Lesson {
     question() {
         return this.answer === null || this.isDone ? super.question()
             : el("p", {}, `${this.chosen.question.ask} You predict: `, el("b", {}, this.chosen.question.options[this.answer]));
+    }
+
+    answered() {
+        this.root.querySelector("[data-key=step]").focus();
     }
 
     get isShowing() {
@@ -145,17 +149,20 @@ class Experiments extends Lesson {
         const next = this.results.length;
         this.root.classList.toggle("done", this.isDone);
         this.answeredAt = this.play.at; // keeps the explanation open
+        const shown = this.root.textContent;
         fill(this.root,
             el("h2", {}, title, el("cite", {}, source)),
             this.question(),
             this.answer !== null && el("ol", {}, steps.slice(0, next + 1).map(([text], i) => el("li", {},
                 i < next ? [text, ": ", el("b", {}, this.results[i])]
-                    : el("button", {type: "button", "data-key": "step", disabled: this.isBusy, onclick: () => this.step()}, this.isBusy ? `${text}…` : text)))),
+                    : el("button", {type: "button", "data-key": "step", "aria-disabled": String(this.isBusy), onclick: () => this.isBusy || this.step()}, this.isBusy ? `${text}…` : text)))),
             this.problem && el("p", {class: "planted"}, `That did not go as planned: ${this.problem}`),
             this.isDone && el("p", {}, el("b", {}, "Done. "), insight),
             el("p", {class: "buttons"}, (this.isDone || this.problem)
                 && el("button", {type: "button", "data-key": "again", onclick: () => this.choose(this.chosen.id)}, "From the beginning")));
-        this.root.scrollTop = this.root.scrollHeight;
+        if (this.root.textContent !== shown) {
+            this.root.querySelector("[data-key=step], [data-key=again]")?.scrollIntoView({block: "nearest"});
+        }
     }
 
     async step() {

@@ -116,6 +116,11 @@ class Lesson {
         return this.answer === this.chosen.question.right ? "Right." : "No.";
     }
 
+    /** The reader has just answered the question. */
+    answered() {
+        this.announce(`${this.verdict} ${this.chosen.question.because}`);
+    }
+
     question() {
         const question = this.chosen.question;
         if (!question || (this.isDone && this.answer === null)) {
@@ -135,7 +140,7 @@ class Lesson {
                     this.answer = i;
                     this.answeredAt = this.play.at;
                     this.show();
-                    this.announce(`${this.verdict} ${question.because}`);
+                    this.answered();
                 },
             }, option)));
     }

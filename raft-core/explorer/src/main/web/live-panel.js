@@ -1,12 +1,15 @@
 /** What only the live page has: its buttons, the clients, the servers' keys, and the list of events. */
 class LivePanel {
     static MOST_ANSWERS = 3;
+    static MAX_EVENTS = 40;
 
     constructor(live) {
         this.live = live;
         this.answers = [];
         const button = (key, text, onclick) => el("button", {type: "button", "data-key": key, onclick}, text);
         this.pauseButton = button("present", "Pause the view", () => live.toggle());
+        this.slowButton = button("slow-motion", "Slow motion", () => this.act("slow-motion", live.present.isSlowMotion ? "off" : "on"));
+        this.slowButton.title = "The servers' clocks run ten times slower, and each message takes 0.4 s";
         this.trouble = el("p", {class: "planted", role: "alert", hidden: true});
         this.events = el("div", {});
         this.server = el("select", {"aria-label": "The server that the client uses", "data-key": "server"});
@@ -14,12 +17,16 @@ class LivePanel {
         this.value = el("input", {value: "red", "aria-label": "Value", placeholder: "value", "data-key": "value"});
         this.answerList = el("ol", {class: "answers", "aria-label": "What the clients were told", "aria-live": "polite"});
         this.keys = el("div", {class: "keys"});
+        for (const input of [this.key, this.value]) {
+            input.addEventListener("keydown", event => event.key === "Enter" && !event.isComposing && this.ask("put", this.key.value, this.value.value));
+        }
         const experiments = el("select", {"aria-label": "Experiment", "data-key": "experiment"},
             el("option", {value: ""}, "Experiments…"), EXPERIMENTS.map(({id, title}) => el("option", {value: id}, title)));
         experiments.addEventListener("change", () => live.experiments.choose(experiments.value));
 
         document.querySelector(".setup").prepend(el("span", {class: "live-buttons"},
             experiments,
+            this.slowButton,
             button("heal", "Heal the network", () => this.act("heal")),
             this.pauseButton,
             el("a", {href: "recording", download: "cluster.jsonl", title: "A file that the explorer can open"}, "Save")));
@@ -31,7 +38,8 @@ class LivePanel {
                 this.value,
                 button("put", "put", () => this.ask("put", this.key.value, this.value.value)),
                 button("get", "get", () => this.ask("get", this.key.value)),
-                button("get-serializable", "serializable get", () => this.ask("get-serializable", this.key.value))),
+                button("get-serializable", "serializable get", () => this.ask("get-serializable", this.key.value)),
+                button("isolate-and-put", "isolate the leader and put there", () => this.isolateAndPut())),
             this.answerList,
             this.keys);
         byId("now").hidden = false;
@@ -39,9 +47,24 @@ class LivePanel {
     }
 
     /** Injects a fault or ends one, and shows why if that is refused. */
-    async act(...words) {
-        this.refusal = await this.live.command(...words).then(() => "", problem => problem.message);
-        this.show();
+    act(verb, ...words) {
+        if (verb === "isolate") {
+            this.server.value = words[0]; // the reader will want to see what its clients are told
+        }
+        this.showRefusal(this.live.command(verb, ...words));
+    }
+
+    async showRefusal(command) {
+        this.refusal = await command.then(() => "", problem => problem.message);
+        this.live.drawSoon();
+    }
+
+    /** A second click is ignored until the first is done, because it would mistake the slow motion for the reader's choice. */
+    isolateAndPut() {
+        const leader = this.live.leader && nameOf(this.live.leader.id);
+        this.isolating ??= this.showRefusal(leader
+            ? this.live.putDuring(["isolate", leader], leader, this.key.value, this.value.value)
+            : Promise.reject(new Error("No server leads. Wait for an election, or heal the network."))).then(() => this.isolating = null);
     }
 
     /** Sends a client's request to a server, and shows and returns the answer. */
@@ -51,6 +74,7 @@ class LivePanel {
         this.showAnswers();
         answer.text = await this.live.command(verb, server, ...words).catch(problem => problem.message);
         this.showAnswers();
+        this.live.drawSoon();
         return answer.text;
     }
 
@@ -64,14 +88,15 @@ class LivePanel {
 
     show() {
         const {live} = this;
-        this.pauseButton.textContent = live.isFollowing ? "Pause the view" : "Return to the present";
-        this.trouble.textContent = !live.isConnected
+        fill(this.pauseButton, live.isFollowing ? "Pause the view" : "Return to the present");
+        this.slowButton.ariaPressed = String(live.present.isSlowMotion);
+        fill(this.trouble, !live.isConnected
             ? "The connection to the cluster is lost. If it was restarted, open its new page with: kv-server/bin/cluster watch"
-            : this.refusal || (live.hasSkipped ? "This page had fallen behind, and has skipped ahead." : "");
+            : this.refusal || (live.hasSkipped ? "This page had fallen behind, and has skipped ahead." : ""));
         this.trouble.hidden = this.trouble.textContent === "";
         const names = live.servers.map(server => nameOf(server.id));
         if (this.server.length !== names.length) {
-            fill(this.server, names.map(name => el("option", {}, name)));
+            fill(this.server, names.map(name => el("option", {"data-key": name}, name)));
         }
         fill(this.keys, live.servers.map(server => this.keysOf(server)));
         if (live.isFollowing) {
@@ -90,14 +115,29 @@ class LivePanel {
 
     /** The latest first. Each leads to its step. */
     showEvents() {
-        const {sentences, present, recording, forgotten} = this.live;
-        const kept = sentences.filter(({moment}) => moment > forgotten).slice(-40).reverse();
+        const {sentences, writes, present, forgotten} = this.live;
+        const kept = [sentences, writes].flatMap(list => list.slice(-LivePanel.MAX_EVENTS))
+            .filter(({step}) => step.moment > forgotten)
+            .sort((a, b) => b.number - a.number);
         fill(this.events,
             el("h2", {}, "What has happened"),
             present.faults.length > 0 && el("p", {class: "planted faults"}, present.faults.join("; ")),
-            el("p", {class: "quiet"}, "Click an event to see its step, with the rule and the code."),
-            el("ol", {class: "rules events"}, kept.map(({text, moment, now}) => el("li", {}, el("button", {
-                type: "button", "data-key": `event${moment}`, onclick: () => this.live.pauseAt(moment),
-            }, el("b", {}, `${((now - recording.origin) / 1e9).toFixed(1)} s`), el("span", {}, text))))));
+            this.advice(),
+            el("p", {class: "quiet"}, "Click an event to see its rule and its code, or a put to follow it."),
+            el("ol", {class: "rules events"}, kept.map(event => this.event(event))));
+    }
+
+    /** For a reader whose put came after the leader had stepped down. */
+    advice() {
+        const isTooLate = this.live.present.faults.length > 0 && /^refused.*no leader/.test(this.answers.at(-1)?.text);
+        return isTooLate && el("p", {class: "answer"}, "A leader that is cut off steps down after an election timeout. "
+            + "To write there in time, heal the network, and switch on slow motion before you isolate it.");
+    }
+
+    event({number, text, now, step}) {
+        const {live} = this;
+        return el("li", {"data-key": `item${number}`}, el("button", {
+            type: "button", "data-key": `event${number}`, onclick: () => step.life ? live.lifePanel.open(step) : live.pauseAt(step),
+        }, el("b", {}, `${((now - live.recording.origin) / 1e9).toFixed(1)} s`), el("span", {}, text, " ", el("cite", {}, why.rules[step.rule]?.source))));
     }
 }

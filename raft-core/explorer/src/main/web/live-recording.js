@@ -37,6 +37,17 @@ class LiveRecording extends Recording {
         const heading = {title: "The earliest moment that this page has kept", order: "time"};
         super({lines: [first], heading, notes: [], isFlat: false, hasOneClock: true}, names);
         this.forgotten = 0;
+        this.lives = new Map();
+    }
+
+    /** The number of the latest moment, counted from the opening of the page. */
+    get latest() {
+        return this.forgotten + this.views.length - 1;
+    }
+
+    /** Undefined unless the entry is a command, and the page still has the moment in which its leader appended it. */
+    lifeOf({index, term}) {
+        return this.lives.get(`${index} ${term}`);
     }
 
     /** Reads an event of the cluster. Ids that would lose digits become texts. */
@@ -44,25 +55,49 @@ class LiveRecording extends Recording {
         return JSON.parse(text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d{16,}/g, part => part.startsWith("\"") ? part : `"${part}"`));
     }
 
-    /** Follows one more line, and returns the messages that it sends. */
+    /** Follows one more line, and returns the messages that it sends and the steps that it adds to lives. */
     add(line) {
         if (line.name) {
             this.names.learn(line.server, line.name);
             this.observed.add(this.names.of(line.server));
         }
+        if ("skipped" in line) {
+            this.lives.forEach(life => life.hasGap = true);
+        }
         this.sent = [];
+        this.lifeSteps = [];
+        this.old = line.after && this.servers.get(this.names.of(line.server));
         this.arriving = line.input?.message && JSON.stringify(line.input.message);
         this.messages = this.messages
             .filter(message => line.now / 1e6 - message.sentAt < LiveRecording.LONGEST_WAY && !this.isLost(message))
             .slice(-LiveRecording.MOST_MESSAGES);
         const last = this.views.at(-1);
         this.follow(line);
-        if (this.views.at(-1) === last && line.input?.message?.kind === "AppendEntriesResponse.Accepted") {
-            // A disk may have finished. That is no moment of its own, but the present must show it.
-            this.views[this.views.length - 1] = {...last, servers: this.view({}).servers};
+        const {servers} = this.view({});
+        const progress = all => JSON.stringify(all.map(server => server.peers));
+        if (this.views.at(-1) === last && progress(servers) !== progress(last.servers)) {
+            // That is no moment of its own, but the present must show it.
+            this.views[this.views.length - 1] = {...last, servers};
         }
+        this.lifeSteps.forEach(step => step.moment = this.latest);
         this.forget();
-        return this.sent;
+        return {sent: this.sent, lifeSteps: this.lifeSteps};
+    }
+
+    /** Each step in the life of an entry gets a moment, even an acknowledgement that changes nothing. */
+    tellStep(line, id, message, received) {
+        const server = this.servers.get(id);
+        const old = this.old ?? server;
+        if (server.role === "LEADER") {
+            const oldEnd = old.log.at(-1)?.index ?? old.snapshot;
+            server.log.filter(entry => entry.index > oldEnd && entry.type === "COMMAND")
+                .forEach(entry => this.lives.set(`${entry.index} ${entry.term}`, new EntryLife(entry)));
+        }
+        const sent = this.sent.map(other => ({...other, isLost: this.isLost(other)}));
+        this.lifeSteps = [...new Set([...old.log, ...server.log].map(entry => this.lifeOf(entry)))]
+            .filter(life => life && !life.hasGap)
+            .flatMap(life => life.follow(line, {old, server, message, sent}));
+        super.tellStep({...line, isNotable: this.lifeSteps.length > 0}, id, message, received);
     }
 
     /** Whether a message cannot arrive. */
@@ -89,11 +124,10 @@ class LiveRecording extends Recording {
                 number: ++this.lastNumber,
                 sentAt: line.now / 1e6,
                 key: JSON.stringify(record),
-                lastOnDisk: messagesWhenDurable.includes(record) ? this.servers.get(message.from)?.log.at(-1)?.index : undefined,
             };
         });
         // Heartbeats and their responses are not kept, so some of them would never be seen to arrive.
-        this.messages = [...this.messages, ...this.sent.filter(message => !isRoutine(message) || message.lastOnDisk)];
+        this.messages = [...this.messages, ...this.sent.filter(message => !isRoutine(message) || (message.yes && line.effects.writes))];
     }
 
     arrives(message) {
@@ -106,8 +140,9 @@ class LiveRecording extends Recording {
             this.views.splice(0, count);
             this.actions.splice(0, count);
             this.forgotten += count;
+            this.lives = new Map([...this.lives].filter(([, life]) => life.steps[0].moment > this.forgotten));
         }
-        for (const map of [this.entries, this.committed]) {
+        for (const map of [this.entries, this.committed, this.lives]) {
             for (const key of map.keys()) {
                 if (map.size <= LiveRecording.MOST_ENTRIES) {
                     break;

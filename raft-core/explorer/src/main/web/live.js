@@ -14,12 +14,15 @@ class Live {
         this.network = network;
         this.isFollowing = true;
         this.isConnected = false;
-        this.present = {keys: {}, paused: [], faults: []};
+        this.present = {keys: {}, paused: [], faults: [], isSlowMotion: false};
         this.recording = null;
         this.sentences = [];
+        this.writes = [];
+        this.lastEvent = 0;
         this.flying = 0;
         this.drawing = null;
         this.panel = new LivePanel(this);
+        this.lifePanel = new LifePanel(byId("life"), this);
         this.experiments = new Experiments(byId("task"), play, this);
         document.body.classList.add("live");
         const events = new EventSource("events");
@@ -39,9 +42,11 @@ class Live {
         this.isFollowing = true;
         this.recording = null;
         this.sentences = [];
+        this.writes = [];
+        this.lifePanel.close();
     }
 
-    receive({names, line, sentences, present}) {
+    receive({names, line, sentences, rules = [], present}) {
         if (names) {
             this.names = names;
             return;
@@ -58,10 +63,10 @@ class Live {
             return;
         }
         const last = this.recording.views.at(-1);
-        const sent = this.recording.add(line);
-        const moment = this.recording.forgotten + this.recording.views.length - 1;
-        this.sentences.push(...sentences.map(text => ({text, moment, now: line.now})));
-        this.sentences.splice(0, this.sentences.length - Live.MOST_SENTENCES);
+        const {sent, lifeSteps} = this.recording.add(line);
+        const step = {moment: this.recording.latest, now: line.now, server: line.after && this.recording.names.of(line.server)};
+        sentences.forEach((text, i) => this.addEvent(this.sentences, text, {...step, rule: rules[i]}));
+        lifeSteps.filter(({life}) => life.entry.sign !== MEMBER_SIGN).forEach(lifeStep => this.addWrite(lifeStep));
         if (this.hasHistory && this.isFollowing && !document.hidden && !stillness.matches) {
             sent.filter(message => message.from !== message.to).forEach(message => this.fly(message));
         }
@@ -70,12 +75,29 @@ class Live {
         }
     }
 
-    /** Events come in bursts, which are drawn once. */
+    addEvent(list, text, step) {
+        list.push({number: ++this.lastEvent, text, now: step.now, step});
+        list.splice(0, list.length - Live.MOST_SENTENCES);
+    }
+
+    /** Writes have a list of their own, so that many of them do not push an election out. */
+    addWrite(step) {
+        const verb = {APPEND_COMMAND: "appends", COMMIT: "commits"}[step.rule];
+        if (verb) {
+            this.addEvent(this.writes, `${nameOf(step.server)} ${verb} entry ${step.life.entry.index}: ${step.life.entry.text}`, step);
+        }
+    }
+
+    /** Events come in bursts, which are drawn once. Nothing moves while the reader presses a button. */
     drawSoon() {
         this.drawing ??= setTimeout(() => {
             this.drawing = null;
-            this.draw();
-        }, 15);
+            if (isPressing()) {
+                this.drawSoon();
+            } else {
+                this.draw();
+            }
+        }, 30);
     }
 
     draw() {
@@ -90,32 +112,53 @@ class Live {
             this.play.at -= shift;
             timeline.show(); // the moment that is shown stays as it is, also for a reader who scrolls its code
             this.panel.show();
+            this.lifePanel.show();
         }
     }
 
     /** Called whenever a moment is shown. */
     show() {
-        this.isFollowing &&= this.play.isAtEnd;
         document.body.classList.toggle("following", this.isFollowing);
         this.panel.show();
+        this.lifePanel.show();
         this.experiments.show();
     }
 
+    /** Must be called before a past moment is shown, because the code is scrolled to fit the layout. */
+    leavePresent() {
+        if (document.body.classList.contains("following")) {
+            this.left = {focus: document.activeElement, scrollTop: byId("side").scrollTop};
+        }
+        this.isFollowing = false;
+        this.show();
+    }
+
+    /** Returns to the present, and to the reader's place in the list of events. */
     resume() {
         this.player.stop();
         this.isFollowing = true;
+        this.lifePanel.close();
         this.draw();
+        if (this.left) {
+            byId("side").scrollTop = this.left.scrollTop;
+            this.left.focus.focus({preventScroll: true});
+            this.left = null;
+        }
     }
 
-    /** Pauses the view at a moment, which is counted from the opening of the page. */
-    pauseAt(moment) {
+    /** Pauses the view at a moment, which is counted from the opening of the page, and shows a rule of a server if one is given. */
+    pauseAt({moment, server, rule}) {
         this.isFollowing = false;
+        this.forgotten = this.recording.forgotten;
         this.play.playBack(this.recording, moment - this.forgotten);
+        if (rule) {
+            why.choose({server, name: rule});
+        }
     }
 
     toggle() {
-        if (this.isFollowing) {
-            this.pauseAt(this.forgotten + this.play.at);
+        if (this.isFollowing && this.recording) {
+            this.pauseAt({moment: this.forgotten + this.play.at});
         } else {
             this.resume();
         }
@@ -166,6 +209,34 @@ class Live {
         return [...this.recording?.servers.values() ?? []].sort((a, b) => a.id - b.id);
     }
 
+    /** The running leader with the highest term, if there is one. */
+    get leader() {
+        return this.servers.filter(server => server.running && server.role === "LEADER").sort((a, b) => b.term - a.term)[0];
+    }
+
+    /**
+     * Injects a fault that deposes a leader, writes there before it notices, and returns what the client is told. Until the
+     * entry is appended, the cluster runs in slow motion, because a busy machine may need more than an election timeout for that.
+     */
+    async putDuring(fault, leader, key, value) {
+        const wasSlow = this.present.isSlowMotion;
+        await this.command("slow-motion", "on");
+        let answer;
+        try {
+            await this.command(...fault);
+            const known = this.lastEvent;
+            const isAppended = () => this.writes.some(({number, step}) => number > known && step.rule === "APPEND_COMMAND");
+            let isAnswered = false;
+            answer = this.panel.request("put", leader, key, value).finally(() => isAnswered = true);
+            while (!isAnswered && !isAppended()) {
+                await new Promise(wake => setTimeout(wake, 20));
+            }
+        } finally {
+            await this.command("slow-motion", wasSlow ? "on" : "off");
+        }
+        return answer;
+    }
+
     isPaused(server) {
         return this.isFollowing && this.present.paused.includes(nameOf(server.id));
     }
@@ -177,6 +248,6 @@ class Live {
             type: "button", "data-key": `${verb}${server.id}`, "aria-label": `${verb} ${name}`, onclick: () => this.panel.act(verb, name),
         }, verb);
         const verbs = !server.running ? ["restart"] : ["kill", this.isPaused(server) ? "resume" : "pause", "isolate"];
-        return this.isFollowing && this.play.isAtEnd && el("div", {class: "buttons"}, verbs.map(button));
+        return this.isFollowing && el("div", {class: "buttons"}, verbs.map(button));
     }
 }

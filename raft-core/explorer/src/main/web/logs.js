@@ -13,6 +13,7 @@ const LEGEND = [
 class Logs {
     constructor(root) {
         this.root = root;
+        this.newestAt = 0;
     }
 
     show(view) {
@@ -21,6 +22,10 @@ class Logs {
         const first = Math.max(1, end - MOST_ENTRIES, Math.min(...servers.map(server => server.snapshot)));
         const last = Math.max(first + 7, end);
         const indexes = Array.from({length: last - first + 1}, (_, i) => first + i);
+        const isScrolledBack = this.root.querySelector(".scroll")?.scrollLeft < this.newestAt - 1 && this.width === innerWidth;
+        this.width = innerWidth;
+        const hasMemberSign = servers.some(server => server.log.some(entry => entry.sign === MEMBER_SIGN));
+        const legend = hasMemberSign ? [...LEGEND, ["", MEMBER_SIGN, "a member publishes its name and URLs"]] : LEGEND;
         fill(this.root,
             el("div", {class: "scroll", tabindex: "0", "data-key": "logs"},
                 el("table", {"aria-label": "Logs of the servers"},
@@ -30,12 +35,14 @@ class Logs {
                         el("th", {scope: "col", class: "state"}, view.isRecorded ? "committed" : "applied"))),
                     el("tbody", {}, servers.map(server => this.row(server, first, last))))),
             el("p", {class: "legend"},
-                LEGEND.map(([kind, sign, text]) => el("span", {}, el("span", {class: `entry term-1 ${kind}`}, sign), ` ${text}`)),
+                legend.map(([kind, sign, text]) => el("span", {}, el("span", {class: `entry term-1 ${kind}`}, sign), ` ${text}`)),
                 el("span", {}, "colour and small number: term")));
-        // The newest entries are in view, whatever the log's length.
         const scroll = this.root.querySelector(".scroll");
         const edge = Math.max(0, ...[...scroll.querySelectorAll("td.entry")].map(cell => cell.offsetLeft + cell.offsetWidth));
-        scroll.scrollLeft = edge + 20 - scroll.clientWidth;
+        this.newestAt = Math.min(edge + 20, scroll.scrollWidth) - scroll.clientWidth;
+        if (!isScrolledBack) {
+            scroll.scrollLeft = this.newestAt;
+        }
     }
 
     row(server, first, last) {
@@ -50,7 +57,11 @@ class Logs {
         for (const entry of server.log.filter(({index}) => index >= first)) {
             const committed = server.running && entry.index <= server.commitIndex;
             const text = entryText(entry);
+            const life = live?.recording?.lifeOf(entry);
             cells.push(el("td", {
+                "data-key": `entry${entry.index}`,
+                "data-life": life && (life === live.lifePanel.life ? "shown" : "known"),
+                onclick: life && (() => live.lifePanel.open(life.steps[0])),
                 class: `entry ${termClass(entry.term)}${committed ? " committed" : ""}${entry.forced ? "" : " unforced"}`,
                 title: `${entry.index}, term ${entry.term}: ${text}${committed ? ", committed" : ""}${entry.forced ? "" : ", not durable"}`,
             },

@@ -22,7 +22,7 @@ class Player {
         if (this.isPlaying) {
             this.stop();
         } else {
-            this.timer = setInterval(() => this.play.next() || this.stop(), this.pause);
+            this.timer = setInterval(() => isPressing() || this.play.next() || this.stop(), this.pause);
         }
         showAll(this.play.at);
     }
@@ -41,7 +41,7 @@ const mistakes = new Mistakes(json("mistakes"));
 const network = new Network(byId("network"), play);
 const logs = new Logs(byId("logs"));
 const why = new Why(
-    byId("why"), play, JSON.parse(raftCores[""].rules()), new Source(json("code")), mistakes, openLesson);
+    byId("why"), play, {...JSON.parse(raftCores[""].rules()), ...STAGES}, new Source(json("code")), mistakes, openLesson);
 const lesson = new Lesson(byId("task"), play, player, mistakes, openLesson, announce);
 const timeline = new Timeline(byId("timeline"), play, player);
 const recordings = new RecordingFiles(json("recordings"), {
@@ -92,11 +92,17 @@ function showAll(from, isPassage = false) {
     serverNames = play.recording?.names.given ?? new Map();
     const isNext = play.at === from + 1;
     const duration = isNext && !stillness.matches ? Math.min(280, player.isPlaying ? player.pause * 0.6 : 280) : 0;
+    const isPresent = live?.isFollowing && play.isAtEnd;
+    if (!isPresent) {
+        live?.leavePresent();
+    }
     network.show(play.view, isNext ? play.actions[from] : "", duration);
     logs.show(play.view);
     lesson.show();
-    why.show(isPassage ? from : null);
-    byId("side").scrollTop = 0;
+    if (!isPresent) {
+        why.show(isPassage ? from : null);
+        byId("side").scrollTop = 0;
+    }
     timeline.show();
     if (live) {
         live.show();
@@ -221,13 +227,14 @@ addEventListener("keydown", event => {
     if (event.ctrlKey || event.metaKey || event.altKey || isTyping || document.querySelector("dialog[open]") || !play.views) {
         return;
     }
-    const onButton = event.target.matches?.("button");
+    const onButton = event.target.matches?.("button, summary");
     const keys = {
         ArrowRight: () => play.next(),
         ArrowLeft: () => play.goTo(play.at - 1),
         Home: () => play.goTo(0),
         End: () => live ? live.resume() : play.goTo(play.actions.length),
         " ": onButton ? null : () => live ? live.toggle() : player.toggle(),
+        Escape: live && (() => live.resume()),
         a: () => play.deliverAll(),
         m: () => network.messages.focus(),
         "?": () => byId("manual").showModal(),

@@ -103,7 +103,7 @@ function recordedEntry({index, term, type, payload, forced}, server) {
         term: Number(term),
         type: ["NO_OP", "CONFIGURATION"].includes(type) ? type : "COMMAND",
         text: type === "CONFIGURATION" ? members ? membersText(members) : "" : shortText(payload),
-        ...type === "COMMAND" && {sign: isBytes ? "•" : shortText(signOf(payload), live ? 12 : 6)},
+        ...type === "COMMAND" && {sign: isBytes ? "•" : shortText(signOf(payload), live ? 14 : 6)},
         forced: forced === true,
     };
 }
@@ -118,7 +118,7 @@ function membersText({voters, oldVoters, others}) {
 
 /** Most commands of a key-value store are puts. Where there is little room, their keys say more. */
 function signOf(payload) {
-    return String(payload).replace(/^put /, "");
+    return payload === "member attributes" ? MEMBER_SIGN : String(payload).replace(/^put /, "");
 }
 
 function shortText(payload, longest = 48) {

@@ -329,13 +329,17 @@ class Recording {
         const old = this.servers.get(id) ?? {...UNKNOWN_SERVER, id, isObserved: true};
         let server = {...old, ...this.changedState(line.after), running: true};
         server.votes = votesAfter(old, server, line, message);
-        server.peers = line.progress?.map(peer => ({...peer, id: this.names.of(peer.server)}));
+        server.peers = line.reached ? old.peers : (line.progress ?? line.followers)?.map(peer => ({...peer, id: this.names.of(peer.server)}))
+            .sort((a, b) => a.id - b.id);
         for (const write of line.effects.writes ?? []) {
             server = {...server, ...this.written(server, write)};
         }
         this.servers.set(id, this.shortened(server));
         this.addMembers(server.configuration);
         this.send(line, at);
+        if (line.reached?.stage === "FSYNCED") {
+            this.force(id, line.reached.index);
+        }
         this.tellStep(line, id, message, received);
     }
 
@@ -364,6 +368,11 @@ class Recording {
      * and consecutive requests from clients are one moment.
      */
     tellStep(line, id, message, received) {
+        if (Object.hasOwn(STAGES, line.reached?.stage)) {
+            const {stage, index} = line.reached;
+            this.moment(`${nameOf(id)} ${STAGES[stage].title} ${index}`, {steps: [{server: id, rules: [stage], answers: [], place: line.place}]});
+            return;
+        }
         const step = {
             server: id,
             ...message && {message},
@@ -375,7 +384,7 @@ class Recording {
             isFromClient: isFromClient(line.input) && !line.ran && !line.suspect,
             suspect: line.suspect && String(line.suspect),
         };
-        const isQuiet = !step.suspect && !line.ran && !line.isBeforeFailure && !line.event && Object.keys(line.after).length === 0
+        const isQuiet = !step.suspect && !line.ran && !line.isBeforeFailure && !line.isNotable && !line.event && Object.keys(line.after).length === 0
             && !line.effects.writes && step.answers.length === 0
             && (message ? isRoutine(message) : [null, "Input.Tick"].includes(line.input?.kind ?? null))
             && step.rules.every(rule => COMMON_RULES.has(rule));

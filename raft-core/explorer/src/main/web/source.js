@@ -27,7 +27,7 @@ class Source {
     methodOf(rule, name, mistake) {
         const [type, method] = rule.method.split(".");
         const lines = this.linesOf(type, mistake);
-        const fired = new RegExp(`Rule\\.${name}\\b`);
+        const fired = new RegExp(`(Rule|Stage)\\.${name}\\b`);
         const declaration = new RegExp(`^    \\S.*\\b${method}\\(`);
         let begin = -1;
         for (let i = 0; i < lines.length; i++) {
@@ -37,8 +37,8 @@ class Source {
             if (begin >= 0 && fired.test(lines[i])) {
                 const close = lines.indexOf("    }", i);
                 const end = close < 0 ? lines.length - 1 : close;
-                const [first, last] = Source.block(lines, i, begin, end);
-                return {type, method, lines, begin, end, isMarked: line => line >= first && line <= last};
+                const [first, last] = rule.linesBefore ? [i - rule.linesBefore, i] : Source.block(lines, i, begin, end);
+                return {type, method, lines, begin, end, at: i, isMarked: line => line >= first && line <= last};
             }
         }
         return begin < 0 ? null : {type, method, lines, begin, end: lines.indexOf("    }", begin), isMarked: () => false};

@@ -38,9 +38,9 @@ class Timeline {
         this.nextButton.disabled = this.play.recording ? this.play.isAtEnd : this.play.view.broken !== undefined;
         this.allButton.hidden = this.play.recording !== null;
         this.allButton.disabled = this.play.view.messages.length === 0 || this.play.view.broken !== undefined;
-        this.count.textContent = `${at} / ${actions.length}`;
+        fill(this.count, `${at} / ${actions.length}`);
         this.formerButton.hidden = former === null;
-        this.playButton.textContent = this.player.isPlaying ? "❚❚" : "▶▶";
+        fill(this.playButton, this.player.isPlaying ? "❚❚" : "▶▶");
         this.marks.replaceChildren(...actions.map((_, i) => this.mark(i)).filter(mark => mark));
     }
 

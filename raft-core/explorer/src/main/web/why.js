@@ -15,6 +15,7 @@ class Why {
         this.chosen = null;
         this.isWhole = false;
         this.passedFrom = passedFrom;
+        this.root.querySelectorAll(".told, pre").forEach(part => part.scrollTop = 0);
         this.draw();
     }
 
@@ -36,6 +37,7 @@ class Why {
         const fired = steps.flatMap(step => [...new Set(step.rules)]
             .filter(name => Object.hasOwn(this.rules, name))
             .map(name => ({server: step.server, name})))
+            .concat(this.chosen?.name ? [this.chosen] : [])
             .filter((rule, i, all) => all.findIndex(other => other.name === rule.name && other.server === rule.server) === i);
         const suspect = view.steps.find(step => step.suspect);
         const ran = (suspect ? [suspect] : view.steps).flatMap(step => step.ran ?? []).filter(method => this.source.executed(method));
@@ -43,7 +45,7 @@ class Why {
         if (Object.hasOwn(this.rules, suspect?.brokenRule)) {
             this.chosen ??= {server: suspect.server, name: suspect.brokenRule};
         }
-        this.chosen ??= knowsMethods ? ran[0] : fired.findLast(rule => !COMMON_RULES.has(rule.name)) ?? fired.at(-1);
+        this.chosen ??= knowsMethods ? ran[0] : Why.mainRule(fired);
         const method = this.chosen && (knowsMethods
             ? this.source.executed(this.chosen)
             : this.source.methodOf(this.rules[this.chosen.name], this.chosen.name, this.mistakes.find(this.play.mistake)));
@@ -84,11 +86,24 @@ class Why {
         this.scrollToMarks();
     }
 
+    /** The rule that says most about a step. What a follower does to its log matters more than its commit index. */
+    static mainRule(fired) {
+        return fired.find(rule => ["APPEND_ENTRIES_3", "APPEND_ENTRIES_4"].includes(rule.name))
+            ?? fired.findLast(rule => !COMMON_RULES.has(rule.name)) ?? fired.at(-1);
+    }
+
+    /** The file and line that apply a rule, such as "Log.java:140". */
+    placeOf(name) {
+        const method = this.source.methodOf(this.rules[name], name);
+        return method ? `${method.type}.java:${(method.at ?? method.begin) + 1}` : "";
+    }
+
     /** Shows the code of a rule, or of a method that ran. */
     choose(chosen) {
         this.chosen = chosen;
         this.isWhole = false;
         this.draw();
+        this.root.querySelector(".rules [aria-pressed=true]")?.scrollIntoView({block: "nearest"});
     }
 
     /** Scrolls the code, but not the page, until as many of the marked lines as possible are in view. */

@@ -1,6 +1,26 @@
 /** Applied so often that another rule of the same step tells more. */
 const COMMON_RULES = new Set(["HIGHER_TERM", "SEND_ENTRIES", "FOLLOWER_MATCHES", "HEARTBEAT", "RESET_ELECTION_TIMER"]);
 
+/** What a node does with entries outside its core (StepObserver.Stage), in the form of rules. */
+const STAGES = {
+    FSYNCED: {
+        source: "P Figure 2, persistent state", method: "LogWriter.acknowledge", title: "has fsynced its log up to entry",
+        text: "the entries are on disk: only now acknowledge them",
+    },
+    APPLIED: {
+        source: "P Figure 2, all servers", method: "Applier.applyAsOne", title: "has applied its log up to entry",
+        text: "commitIndex > lastApplied: apply the entries to the state machine",
+        linesBefore: 2, // the work is done before the line that reports it
+    },
+    ANSWERED: {
+        source: "P Figure 2, leaders", method: "Applier.applyAsOne", title: "answers the client of entry",
+        text: "the entry is applied: respond to the client",
+    },
+};
+
+/** The sign of an entry with which a member of kv-server announces itself. */
+const MEMBER_SIGN = "@";
+
 /** The names of the servers that are shown, by their numbers, if they have any. */
 let serverNames = new Map();
 

@@ -149,8 +149,7 @@ public final class ClusterCommand implements Callable<Integer> {
             if (detach) {
                 return foreground.startInBackground(cluster, commandWithoutDetach(cluster));
             }
-            var pace = slowMotion ? Supervisor.Pace.SLOW_MOTION : Supervisor.Pace.NORMAL;
-            try (var supervisor = new Supervisor(cluster, members, pace, html, out)) {
+            try (var supervisor = new Supervisor(cluster, members, slowMotion, html, out)) {
                 return foreground.run(supervisor.cluster(), supervisor);
             }
         } catch (IOException e) {

@@ -20,7 +20,7 @@ final class ClusterEvents {
 
     /** Log lines about things that a supervisor has caused, or tells in its own words. */
     private static final Pattern TOLD_BETTER = Pattern.compile(
-            "^\\S+ \\w+ +(Leadership|KvServer .*FAULT INJECTION|ClockPage|PeerLink - (lost connection|cannot reach))");
+            "^\\S+ \\w+ +(Leadership|KvServer .*FAULT INJECTION|ClockPage|ClockComparison|PeerLink - (lost connection|cannot reach))");
 
     private final ProcessCluster cluster;
     private final PrintStream out;

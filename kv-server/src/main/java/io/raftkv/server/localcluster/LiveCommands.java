@@ -27,6 +27,7 @@ final class LiveCommands {
 
     private final ProcessCluster cluster;
     private final LocalNetwork network;
+    private final SlowMotion slowMotion;
     private final LocalClients clients;
     private final LiveTrace trace;
     private final PrintStream terminal;
@@ -35,9 +36,15 @@ final class LiveCommands {
     private final Map<String, Duration> jumps = new ConcurrentSkipListMap<>();
 
     LiveCommands(
-            ProcessCluster cluster, LocalNetwork network, LocalClients clients, LiveTrace trace, PrintStream terminal) {
+            ProcessCluster cluster,
+            LocalNetwork network,
+            SlowMotion slowMotion,
+            LocalClients clients,
+            LiveTrace trace,
+            PrintStream terminal) {
         this.cluster = cluster;
         this.network = network;
+        this.slowMotion = slowMotion;
         this.clients = clients;
         this.trace = trace;
         this.terminal = terminal;
@@ -47,7 +54,7 @@ final class LiveCommands {
      * Executes a command, and says what has happened.
      *
      * @param words a subcommand of {@code cluster} with its arguments; or {@code put N KEY VALUE}, {@code get N KEY},
-     *     {@code get-serializable N KEY}, {@code fill N} or {@code faults}
+     *     {@code get-serializable N KEY}, {@code fill N}, {@code slow-motion on|off} or {@code faults}
      * @throws StartRefusedException if the command is wrong or impossible now
      */
     String execute(List<String> words) {
@@ -60,7 +67,7 @@ final class LiveCommands {
                 clients.fill(server(words), count);
                 yield count + " puts are acknowledged";
             }
-            case "faults" -> String.join("\n", faults());
+            case "faults" -> (String.join("\n", faults()) + (slowMotion.isOn() ? "\nslow motion is on" : "")).strip();
             default -> inject(words);
         };
     }
@@ -74,6 +81,7 @@ final class LiveCommands {
                 case "partition-one-way" -> partition(words.subList(1, words.size()), false);
                 case "slow" -> slow(server(words), word(words, 2));
                 case "clock" -> jump(server(words), word(words, 2));
+                case "slow-motion" -> setSlowMotion(word(words, 1));
                 case "heal" -> heal();
                 case "kill", "pause", "resume", "restart", "rebuild" -> control(words.getFirst(), word(words, 1));
                 default -> throw new StartRefusedException("this cluster does not know the command; see --help");
@@ -143,6 +151,14 @@ final class LiveCommands {
         return announce("messages from and to " + server.name() + " take " + delay.toMillis() + " ms longer");
     }
 
+    private String setSlowMotion(String state) {
+        if (!List.of("on", "off").contains(state)) {
+            throw new StartRefusedException("'" + state + "': expected on or off");
+        }
+        slowMotion.set(state.equals("on"));
+        return "slow motion is " + state;
+    }
+
     private String jump(LocalMember server, String text) throws IOException {
         Duration size = duration(text.replaceFirst("^[+-]", ""), LONGEST_JUMP, "up to a year, such as +30s or -2s");
         Duration by = text.startsWith("-") ? size.negated() : size;
@@ -176,6 +192,7 @@ final class LiveCommands {
             if (!paused.contains(name) && cluster.state().isAlive(cluster.member(name))) {
                 ClusterView.post(cluster.member(name), ClockPage.PATH + "?heal");
                 jumps.remove(name);
+                slowMotion.clockWasReset(cluster.member(name));
             }
         }
         return announce("the network is healed");
@@ -194,6 +211,7 @@ final class LiveCommands {
             announce(server + " is resumed");
         } else {
             jumps.remove(server);
+            slowMotion.clockWasReset(cluster.member(server));
             killed.remove(server);
             if (verb.equals("kill")) {
                 killed.add(server);

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The clients of the live page: one for each server, which never turns to another. Any thread may call any method. */
@@ -37,19 +38,21 @@ final class LocalClients implements AutoCloseable {
      */
     record Keys(List<List<String>> pairs, long count, String trouble) {}
 
-    private final Duration timeout;
-    private final Map<LocalMember, KvClient> clients = new ConcurrentHashMap<>();
+    private record ClientSettings(String endpoint, Duration timeout) {}
+
+    private final Supplier<Duration> timeout;
+    private final Map<ClientSettings, KvClient> clients = new ConcurrentHashMap<>();
     private final Map<String, Keys> keys = new ConcurrentHashMap<>();
     private final Set<LocalMember> asked = ConcurrentHashMap.newKeySet();
 
-    LocalClients(Duration timeout) {
+    LocalClients(Supplier<Duration> timeout) {
         this.timeout = timeout;
     }
 
     private KvClient at(LocalMember server) {
         return clients.computeIfAbsent(
-                server,
-                unused -> new KvClient(KvClientConfig.of(server.endpoint()).requestTimeout(timeout)));
+                new ClientSettings(server.endpoint(), timeout.get()),
+                settings -> new KvClient(KvClientConfig.of(settings.endpoint()).requestTimeout(settings.timeout())));
     }
 
     /** Says what the client was told. */

@@ -32,27 +32,12 @@ final class Supervisor implements AutoCloseable {
 
     private static final int POLL_MILLIS = 20;
     private static final int KEYS_MILLIS = 250;
-
-    /** How fast things happen. */
-    enum Pace {
-        NORMAL(100, 1000, 0, 5),
-        SLOW_MOTION(1000, 6000, 400, 20);
-
-        private final int heartbeatMillis;
-        private final int electionMillis;
-        private final Duration delay;
-        private final Duration clientTimeout;
-
-        Pace(int heartbeatMillis, int electionMillis, int delayMillis, int clientSeconds) {
-            this.heartbeatMillis = heartbeatMillis;
-            this.electionMillis = electionMillis;
-            this.delay = Duration.ofMillis(delayMillis);
-            this.clientTimeout = Duration.ofSeconds(clientSeconds);
-        }
-    }
+    private static final int DEFAULT_ELECTION_MILLIS = 1000;
+    private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(5);
 
     private final List<LocalMember> members;
-    private final Pace pace;
+    private final boolean startsInSlowMotion;
+    private final SlowMotion slowMotion;
     private final PrintStream out;
     private final LocalNetwork network;
     private final LocalClients clients;
@@ -72,10 +57,11 @@ final class Supervisor implements AutoCloseable {
      * @param plain the cluster, with servers as in production
      * @param html the explorer
      */
-    Supervisor(ProcessCluster plain, List<LocalMember> members, Pace pace, String html, PrintStream out)
+    Supervisor(
+            ProcessCluster plain, List<LocalMember> members, boolean startsInSlowMotion, String html, PrintStream out)
             throws IOException {
         this.members = members;
-        this.pace = pace;
+        this.startsInSlowMotion = startsInSlowMotion;
         this.out = out;
         Path directory = plain.directory();
         Path kept = ServerLauncher.traces(directory);
@@ -84,13 +70,16 @@ final class Supervisor implements AutoCloseable {
                 traces, PosixFilePermissions.fromString("rwx------")); // they show keys and values
         var files = members.stream().map(member -> member.traceFile(traces)).toList();
         network = new LocalNetwork(members);
-        clients = new LocalClients(pace.clientTimeout);
+        slowMotion = new SlowMotion(members, network);
+        clients = new LocalClients(() -> slowMotion.stretch(CLIENT_TIMEOUT));
         cluster = plain.withEnvironment(member -> environment(member, member.traceFile(traces)));
-        trace = new LiveTrace(files, electionTimeout(), System::nanoTime, this::tell);
-        commands = new LiveCommands(cluster, network, clients, trace, out);
+        trace = new LiveTrace(files, () -> slowMotion.stretch(electionTimeout()), System::nanoTime, this::tell);
+        commands = new LiveCommands(cluster, network, slowMotion, clients, trace, out);
         page = new PageServer(html, trace, this::execute);
         new SupervisorFile(LocalProcess.of(ProcessHandle.current()), page.address()).write(directory);
         var unusedPolls = timer.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var unusedClocks =
+                timer.scheduleWithFixedDelay(slowMotion::updateClocks, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
         var unusedKeys = timer.scheduleWithFixedDelay(this::showPresent, 0, KEYS_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -98,9 +87,7 @@ final class Supervisor implements AutoCloseable {
     private Map<String, String> environment(LocalMember member, Path traceFile) {
         var variables = new HashMap<>(Map.of(
                 "RAFTKV_SNAPSHOT_COUNT", Integer.toString(SNAPSHOT_COUNT),
-                "RAFTKV_SNAPSHOT_CATCHUP_ENTRIES", Integer.toString(CATCHUP_ENTRIES),
-                "RAFTKV_HEARTBEAT_INTERVAL", Integer.toString(pace.heartbeatMillis),
-                "RAFTKV_ELECTION_TIMEOUT", Integer.toString(pace.electionMillis)));
+                "RAFTKV_SNAPSHOT_CATCHUP_ENTRIES", Integer.toString(CATCHUP_ENTRIES)));
         variables.keySet().removeIf(name -> setting(name) != null);
         variables.put("RAFTKV_TRACE_FILE", traceFile.toString());
         variables.put("RAFTKV_ENABLE_FAULT_INJECTION", "true");
@@ -114,9 +101,10 @@ final class Supervisor implements AutoCloseable {
         return System.getenv().getOrDefault(variable, System.getenv(variable.replace("RAFTKV_", "ETCD_")));
     }
 
-    private Duration electionTimeout() {
+    private static Duration electionTimeout() {
         String own = setting("RAFTKV_ELECTION_TIMEOUT");
-        return Duration.ofMillis(own != null && own.matches("\\d{1,9}") ? Long.parseLong(own) : pace.electionMillis);
+        return Duration.ofMillis(
+                own != null && own.matches("\\d{1,9}") ? Long.parseLong(own) : DEFAULT_ELECTION_MILLIS);
     }
 
     /** The cluster, with servers that use this supervisor. */
@@ -132,7 +120,9 @@ final class Supervisor implements AutoCloseable {
     /** All servers have started and there is a leader. */
     void ready() {
         isReady = true;
-        network.setUsualDelay(pace.delay);
+        if (startsInSlowMotion) {
+            slowMotion.set(true);
+        }
     }
 
     /** Must be called when the process of a server has ended. Returns whether a command has killed it. */
@@ -183,9 +173,14 @@ final class Supervisor implements AutoCloseable {
         if (trace.isWatched()) {
             members.forEach(clients::refreshKeys);
             trace.setPresent(new TreeMap<>(Map.of(
-                    "keys", new TreeMap<>(clients.keys()),
-                    "paused", commands.paused(),
-                    "faults", commands.faults())));
+                    "keys",
+                    new TreeMap<>(clients.keys()),
+                    "paused",
+                    commands.paused(),
+                    "isSlowMotion",
+                    slowMotion.isOn(),
+                    "faults",
+                    commands.faults())));
         }
     }
 
@@ -195,6 +190,7 @@ final class Supervisor implements AutoCloseable {
         page.close();
         trace.close();
         clients.close();
+        slowMotion.close();
         network.close();
     }
 }

@@ -20,7 +20,7 @@ final class History {
      * @param sentences what the terminal says about it
      * @param topic empty for a line of a trace. Of other lines with the same topic, the last one is still in force
      */
-    record Event(String line, List<String> sentences, String topic) {
+    record Event(String line, List<Narrator.Sentence> sentences, String topic) {
         static Event ofTrace(String line) {
             return new Event(line, List.of(), "");
         }

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.raftkv.raft.node.Recording;
 import io.raftkv.server.localcluster.live.History.Event;
+import io.raftkv.server.localcluster.live.Narrator.Sentence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,11 +15,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -28,7 +31,7 @@ import java.util.stream.Collectors;
 public final class LiveTrace implements AutoCloseable {
 
     /** More steps a second, besides heartbeats, would only keep a browser busy. */
-    static final int MOST_STEPS = 400;
+    static final int MOST_STEPS = 600;
 
     private static final int LONGEST_LINE = 256 << 10;
     private static final long SECOND = 1_000_000_000;
@@ -59,11 +62,12 @@ public final class LiveTrace implements AutoCloseable {
      * Must be created before the servers start.
      *
      * @param files their trace files
-     * @param electionTimeout of the servers, to name it in sentences
+     * @param electionTimeout of the servers, in real time, to name it in sentences
      * @param clock the clock of the traces, {@link System#nanoTime}
      * @param terminal receives the sentences about important steps and faults
      */
-    public LiveTrace(List<Path> files, Duration electionTimeout, LongSupplier clock, Consumer<String> terminal)
+    public LiveTrace(
+            List<Path> files, Supplier<Duration> electionTimeout, LongSupplier clock, Consumer<String> terminal)
             throws IOException {
         for (Path file : files) {
             tails.add(new TraceTail(file));
@@ -100,9 +104,9 @@ public final class LiveTrace implements AutoCloseable {
     }
 
     private void follow(TraceLine line) {
-        List<String> sentences = narrator.tell(line);
+        List<Sentence> sentences = narrator.tell(line);
         states.apply(line);
-        sentences.forEach(terminal);
+        sentences.forEach(sentence -> terminal.accept(sentence.text()));
         if (line.isState()) {
             stopped.remove(states.nameOf(line.server()));
         } else if (isRoutine(line)) {
@@ -117,17 +121,17 @@ public final class LiveTrace implements AutoCloseable {
             publish(new Event(line.text(), sentences, ""));
         } else {
             skipped++;
-            sentences.forEach(sentence -> say(sentence, "skipped"));
+            sentences.forEach(sentence -> sayWhileSkipping(sentence.text()));
         }
     }
 
     /** While steps are skipped, acknowledgements are not parsed, because there are too many. */
     private boolean isRoutine(TraceLine line) {
-        return (isSkipping || !showsFsync(line)) && line.isHeartbeat();
+        return (isSkipping || !isNewAcknowledgement(line)) && line.isHeartbeat();
     }
 
-    /** Whether a server acknowledges entries for the first time. Only that tells a page that they are on its disk. */
-    private boolean showsFsync(TraceLine line) {
+    /** Whether a server acknowledges entries for the first time, and does not only answer a heartbeat. */
+    private boolean isNewAcknowledgement(TraceLine line) {
         return line.acceptance()
                 .map(accepted -> {
                     var reached = List.of(accepted.get("term"), accepted.get("matchIndex"));
@@ -138,7 +142,7 @@ public final class LiveTrace implements AutoCloseable {
 
     private void endSecond(long now) {
         if (isSkipping) {
-            say("Heavy load: " + skipped + " steps are left out.", "skipped");
+            sayWhileSkipping("Heavy load: " + skipped + " steps are left out.");
             states.names().stream()
                     .filter(name -> !stopped.contains(name))
                     .forEach(name -> publish(Event.ofTrace(states.line(name))));
@@ -149,15 +153,19 @@ public final class LiveTrace implements AutoCloseable {
         secondBegan = now;
     }
 
-    private void say(String sentence, String topic) {
-        publish(new Event(line(Map.of("said", sentence)), List.of(sentence), topic));
+    private void sayWhileSkipping(String sentence) {
+        say(Map.of("said", sentence, "skipped", skipped), sentence, "skipped");
+    }
+
+    private void say(Map<String, Object> fields, String sentence, String topic) {
+        publish(new Event(line(fields), List.of(new Sentence(sentence, null)), topic));
     }
 
     /** A server's process has ended; {@code how} follows its name, such as "is killed". Only the first call counts. */
     public synchronized void stopped(String name, String how) throws IOException {
         poll();
         states.idOf(name).filter(id -> stopped.add(name)).ifPresent(id -> {
-            publish(new Event(line(Map.of("server", id, "stopped", how)), List.of(name + " " + how), name));
+            say(Map.of("server", id, "stopped", how), name + " " + how, name);
         });
     }
 
@@ -168,7 +176,7 @@ public final class LiveTrace implements AutoCloseable {
      */
     public synchronized void fault(String sentence, List<List<String>> cuts) throws IOException {
         poll();
-        publish(new Event(line(Map.of("said", sentence, "cuts", cuts)), List.of(sentence), "cuts"));
+        say(Map.of("said", sentence, "cuts", cuts), sentence, "cuts");
     }
 
     private String line(Map<String, Object> fields) {
@@ -201,7 +209,12 @@ public final class LiveTrace implements AutoCloseable {
     }
 
     private static String json(Event event) {
-        return "{\"line\":" + event.line() + ",\"sentences\":" + GSON.toJson(event.sentences()) + "}";
+        var texts = event.sentences().stream().map(Sentence::text).toList();
+        var rules = event.sentences().stream()
+                .map(sentence -> Objects.toString(sentence.rule(), ""))
+                .toList();
+        return "{\"line\":" + event.line() + ",\"sentences\":" + GSON.toJson(texts) + ",\"rules\":" + GSON.toJson(rules)
+                + "}";
     }
 
     /** A subscriber that cannot keep up loses its subscription, and must begin again. */

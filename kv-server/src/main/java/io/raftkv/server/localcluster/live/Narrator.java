@@ -9,35 +9,48 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Tells the important steps of Raft in sentences, with the servers' names and the reasons. */
 final class Narrator {
 
+    /**
+     * A sentence about an event.
+     *
+     * @param rule the one rule of its step that has caused the event; null for a fault
+     */
+    record Sentence(String text, @Nullable Rule rule) {}
+
     private final TracedStates states;
-    private final String electionTimeout;
+    private final Supplier<Duration> electionTimeout;
 
     /** By server. One that is cut off would otherwise repeat itself after each timeout. */
-    private final Map<Long, List<String>> lastTold = new HashMap<>();
+    private final Map<Long, List<Sentence>> lastTold = new HashMap<>();
 
     /** @param states the states before each line that is told */
-    Narrator(TracedStates states, Duration electionTimeout) {
+    Narrator(TracedStates states, Supplier<Duration> electionTimeout) {
         this.states = states;
-        long millis = electionTimeout.toMillis();
-        this.electionTimeout = millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms";
+        this.electionTimeout = electionTimeout;
+    }
+
+    private String timeout() {
+        long millis = electionTimeout.get().toMillis();
+        return millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms";
     }
 
     /** The sentences about one step; none for most steps. */
-    List<String> tell(TraceLine line) {
+    List<Sentence> tell(TraceLine line) {
         JsonObject before = states.stateOf(line.server()).orElse(null);
         if (before == null || line.isState()) {
             lastTold.remove(line.server());
             return List.of();
         }
-        var told = new ArrayList<String>();
+        var told = new ArrayList<Sentence>();
         for (String rule : line.rules()) {
             String words = wordsFor(Rule.valueOf(rule), line, before);
             if (!words.isEmpty()) {
-                told.add(words);
+                told.add(new Sentence(words, Rule.valueOf(rule)));
             }
         }
         if (line.changesState()) {
@@ -48,7 +61,7 @@ final class Narrator {
             return List.of();
         }
         return told.stream()
-                .map(words -> states.nameOf(line.server()) + " " + words)
+                .map(sentence -> new Sentence(states.nameOf(line.server()) + " " + sentence.text(), sentence.rule()))
                 .toList();
     }
 
@@ -62,8 +75,8 @@ final class Narrator {
             case DENY_OLD_LOG, REFUSE_PROMISE ->
                 "denies " + sender(line) + " its vote: the log of " + sender(line) + " is behind";
             case WIN_ELECTION -> "leads term " + term(line, before) + ": a majority has voted for it";
-            case LOSE_QUORUM -> "steps down: no majority for " + electionTimeout;
-            case LOSE_DISK -> "steps down: its disk has not answered for " + electionTimeout;
+            case LOSE_QUORUM -> "steps down: no majority for " + timeout();
+            case LOSE_DISK -> "steps down: its disk has not answered for " + timeout();
             case LEAVE_CLUSTER -> "steps down: it is no member any more";
             case HIGHER_TERM ->
                 before.get("role").getAsString().equals("LEADER")
@@ -75,23 +88,29 @@ final class Narrator {
         };
     }
 
-    private void addNewLeader(TraceLine line, JsonObject before, List<String> told) {
+    private void addNewLeader(TraceLine line, JsonObject before, List<Sentence> told) {
         var leader = line.change().getAsJsonObject("after").get("leader");
         if (leader != null && leader.getAsLong() != 0 && leader.getAsLong() != line.server()) {
-            told.addFirst("follows " + states.nameOf(leader.getAsLong()) + " in term " + term(line, before));
+            Rule rule = line.rules().contains(Rule.FOLLOW_NEW_LEADER.name())
+                    ? Rule.FOLLOW_NEW_LEADER
+                    : Rule.RESET_ELECTION_TIMER;
+            String words = "follows " + states.nameOf(leader.getAsLong()) + " in term " + term(line, before);
+            told.addFirst(new Sentence(words, rule));
         }
     }
 
     /** Looks at the writes and not at the rules, because a student's core names no rules. */
-    private void addLostEntries(TraceLine line, JsonObject before, List<String> told) {
+    private void addLostEntries(TraceLine line, JsonObject before, List<Sentence> told) {
         for (JsonObject truncate : line.writes("Truncate")) {
             long count = number(before, "last", "index") - number(truncate, "fromIndex") + 1;
-            told.add("discards " + count + " uncommitted " + (count == 1 ? "entry" : "entries") + ": the log of "
-                    + sender(line) + " differs");
+            String words = "discards " + count + " uncommitted " + (count == 1 ? "entry" : "entries") + ": the log of "
+                    + sender(line) + " differs";
+            told.add(new Sentence(words, Rule.APPEND_ENTRIES_3));
         }
         if (!line.writes("Reset").isEmpty()) {
-            told.add("installs a snapshot up to entry " + number(line.change(), "after", "commitIndex") + " from "
-                    + sender(line));
+            String words = "installs a snapshot up to entry " + number(line.change(), "after", "commitIndex") + " from "
+                    + sender(line);
+            told.add(new Sentence(words, Rule.INSTALL_SNAPSHOT));
         }
     }
 

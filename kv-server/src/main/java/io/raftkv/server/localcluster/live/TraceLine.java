@@ -68,6 +68,7 @@ record TraceLine(String text) {
         return !changesState()
                 && OF_HEARTBEATS.containsAll(rules())
                 && !text.contains("\"entries\":[{")
+                && !text.contains("\"reached\":{")
                 && !text.contains("\"refusals\"")
                 && !text.contains("\"grantedReads\"")
                 && !text.contains("\"kind\":\"Forwarded")

@@ -29,7 +29,7 @@ class LiveTraceTest {
     @BeforeEach
     void start() throws IOException {
         Files.writeString(file(1), "a line of an earlier run\n");
-        trace = new LiveTrace(List.of(file(1), file(2)), Duration.ofSeconds(1), () -> now, told::add);
+        trace = new LiveTrace(List.of(file(1), file(2)), () -> Duration.ofSeconds(1), () -> now, told::add);
         beginFile(1);
         beginFile(2);
         trace.poll();
@@ -109,6 +109,20 @@ class LiveTraceTest {
     }
 
     @Test
+    void eventNamesTheRuleThatCausedItAndNotTheLastOfItsStep() throws IOException {
+        var events = trace.subscribe();
+        events.clear();
+        write(
+                1,
+                "{\"message\":{\"from\":2}}",
+                "\"APPEND_ENTRIES_3\",\"APPEND_ENTRIES_5\"",
+                "\"writes\":[{\"kind\":\"Write.Truncate\",\"fromIndex\":5}]",
+                "\"commitIndex\":4}");
+        trace.poll();
+        assertThat(events).singleElement().asString().endsWith("differs\"],\"rules\":[\"APPEND_ENTRIES_3\"]}");
+    }
+
+    @Test
     void serverThatIsCutOffDoesNotRepeatItself() throws IOException {
         step(1, "ASK_BEFORE_ELECTION", "", "");
         step(1, "ASK_BEFORE_ELECTION", "", "");
@@ -139,7 +153,7 @@ class LiveTraceTest {
         assertThat(lines.subList(lines.size() - 4, lines.size()))
                 .satisfiesExactly(
                         election -> assertThat(election).contains("n2 leads"),
-                        note -> assertThat(note).contains("Heavy load: 803 steps are left out"),
+                        note -> assertThat(note).contains("Heavy load: 1203 steps are left out"),
                         first -> assertThat(first).contains("\"commitIndex\":" + lastCommit, "\"name\":\"n1\""),
                         second -> assertThat(second).contains("\"name\":\"n2\""));
 
@@ -187,7 +201,7 @@ class LiveTraceTest {
     }
 
     @Test
-    void firstAcknowledgementOfAnEntryIsKeptBecauseItShowsTheFsync() throws IOException {
+    void firstAcknowledgementOfAnEntryIsKept() throws IOException {
         String accepted = """
                 {"kind":"Input.MessageReceived","message":{"kind":"AppendEntriesResponse.Accepted","from":%d,"to":1,\
                 "term":1,"round":0,"matchIndex":%d}}""";

@@ -23,7 +23,7 @@ class PageServerTest {
 
     @BeforeEach
     void start() throws IOException {
-        var trace = new LiveTrace(List.of(), Duration.ofSeconds(1), System::nanoTime, sentence -> {});
+        var trace = new LiveTrace(List.of(), () -> Duration.ofSeconds(1), System::nanoTime, sentence -> {});
         server = new PageServer("the page", trace, words -> {
             executed.add(words);
             return "done";

@@ -47,7 +47,9 @@ public final class ExplorerPage {
             "solution",
             "lesson",
             "timeline",
+            "entry-life",
             "live-recording",
+            "life-panel",
             "experiments",
             "live-panel",
             "live",
@@ -144,7 +146,7 @@ public final class ExplorerPage {
         Map<String, String> parts = Map.of(
                 "style.css", resource("style.css") + resource("live.css"),
                 "core.js", core,
-                "code", json(code),
+                "code", json(withNode(code)),
                 "mistakes", json(mistakes),
                 "fields", fieldsOfRecordings(),
                 "recordings", json(compressed),
@@ -153,6 +155,15 @@ public final class ExplorerPage {
         return PLACEHOLDER
                 .matcher(resource("page.html"))
                 .replaceAll(name -> Matcher.quoteReplacement(parts.get(name.group(1))));
+    }
+
+    /** Adds the classes outside the core that a trace reports on. */
+    private static Code withNode(Code code) {
+        var files = new TreeMap<>(code.sources());
+        for (String type : List.of("Applier", "LogWriter")) {
+            files.putIfAbsent(type, resource("source/io/raftkv/raft/node/" + type + ".java"));
+        }
+        return new Code(code.whose(), files);
     }
 
     /** The table by which the page reads the lines of a recording, as JSON. Other readers use it to accept the same files. */

@@ -1,6 +1,7 @@
 package io.raftkv.raft.explorer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
@@ -10,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -17,10 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Chromium without a window. It is driven through its standard input and output, so it opens no port. */
+/**
+ * Chromium without a window, used as a person would: each press of a button or a key lasts 100 ms. Every method fails once
+ * the page has thrown an exception that it did not catch. The browser is driven through pipes, so it opens no port.
+ */
 final class Browser implements AutoCloseable {
 
     private static final Gson GSON = new Gson();
+
+    private static final int PRESS_MILLIS = 100;
 
     private static final Set<String> SPOKEN =
             Set.of("button", "combobox", "heading", "link", "menuitem", "menuitemcheckbox", "slider");
@@ -28,6 +35,7 @@ final class Browser implements AutoCloseable {
     private final Process process;
     private final OutputStream commands;
     private final InputStream answers;
+    private final List<JsonElement> uncaught = new ArrayList<>();
     private int lastId;
     private String session = "";
 
@@ -60,6 +68,8 @@ final class Browser implements AutoCloseable {
         session = send("Target.attachToTarget", Map.of("targetId", target, "flatten", true))
                 .get("sessionId")
                 .getAsString();
+        send("Runtime.enable", Map.of());
+        send("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
     }
 
     /** Opens a page, and waits until its scripts have run. */
@@ -84,8 +94,111 @@ final class Browser implements AutoCloseable {
 
     /** Presses and releases a key, such as {@code ArrowRight}. */
     void press(String key, int code) throws IOException {
-        for (String type : List.of("rawKeyDown", "keyUp")) {
-            send("Input.dispatchKeyEvent", Map.of("type", type, "key", key, "windowsVirtualKeyCode", code));
+        repeat(key, code);
+        pause(PRESS_MILLIS);
+        send("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "windowsVirtualKeyCode", code));
+    }
+
+    /** One more stroke of a key that is held down. */
+    void repeat(String key, int code) throws IOException {
+        String text = key.equals("Enter") ? "\r" : key.length() == 1 ? key : "";
+        send(
+                "Input.dispatchKeyEvent",
+                Map.of("type", "keyDown", "key", key, "text", text, "windowsVirtualKeyCode", code));
+    }
+
+    /** Presses Enter on an element. */
+    void enter(String selector) throws IOException {
+        evaluate(find(selector) + ".focus()");
+        press("Enter", 13);
+    }
+
+    /** Replaces the text of an input field. */
+    void type(String selector, String text) throws IOException {
+        click(selector);
+        evaluate("document.activeElement.select()");
+        send("Input.insertText", Map.of("text", text));
+    }
+
+    /** Chooses an option of a list with the arrow keys. */
+    void select(String selector, String value) throws IOException {
+        evaluate(find(selector) + ".focus()");
+        int distance = Integer.parseInt(
+                evaluate("(list => [...list].findIndex(option => option.value === %s) - list.selectedIndex)(%s)"
+                        .formatted(GSON.toJson(value), find(selector))));
+        for (int i = 0; i < Math.abs(distance); i++) {
+            press(distance > 0 ? "ArrowDown" : "ArrowUp", distance > 0 ? 40 : 38);
+        }
+    }
+
+    /** Scrolls to an element, waits until it is at rest and uncovered, and presses the mouse on it. */
+    void click(String selector) throws IOException {
+        mouse("mouseMoved", 0, 0); // closes what the pointer has opened
+        await("""
+                await (async element => {
+                    if (!element || element.getAnimations().length > 0) return false;
+                    const isHit = () => {
+                        const {x, y, width, height} = element.getBoundingClientRect();
+                        window.aim = [x + width / 2, y + height / 2];
+                        return element.contains(document.elementFromPoint(...aim));
+                    };
+                    isHit() || element.scrollIntoView({block: "center", inline: "center"});
+                    const before = isHit() && String(aim);
+                    await new Promise(requestAnimationFrame);
+                    return isHit() && String(aim) === before;
+                })(%s)""".formatted(find(selector)));
+        double[] aim = GSON.fromJson(evaluate("JSON.stringify(aim)"), double[].class);
+        mouse("mousePressed", aim[0], aim[1]);
+        pause(PRESS_MILLIS);
+        mouse("mouseReleased", aim[0], aim[1]);
+    }
+
+    private void mouse(String type, double x, double y) throws IOException {
+        String button = type.equals("mouseMoved") ? "none" : "left";
+        send("Input.dispatchMouseEvent", Map.of("type", type, "x", x, "y", y, "button", button, "clickCount", 1));
+    }
+
+    void pause(int millis) throws IOException {
+        evaluate("new Promise(wake => setTimeout(wake, " + millis + "))");
+    }
+
+    /** Waits until an expression is true. */
+    void await(String condition) throws IOException {
+        evaluate("""
+                (async () => {
+                    for (const end = Date.now() + 120_000; !(%s); await new Promise(wake => setTimeout(wake, 10))) {
+                        if (Date.now() > end) throw "the page says: " + document.body.innerText;
+                    }
+                })()""".formatted(condition));
+    }
+
+    void awaitText(String selector, String part) throws IOException {
+        await(find(selector) + "?.textContent.includes(" + GSON.toJson(part) + ")");
+    }
+
+    String text(String selector) throws IOException {
+        return evaluate(find(selector) + ".textContent");
+    }
+
+    boolean has(String selector) throws IOException {
+        return evaluate(find(selector) + " !== null").equals("true");
+    }
+
+    private static String find(String selector) {
+        return "document.querySelector(" + GSON.toJson(selector) + ")";
+    }
+
+    /** Asserts that elements are in the window and uncovered, and saves a picture in {@code target/pictures}. */
+    void assertInView(String picture, String... selectors) throws IOException {
+        Files.write(Files.createDirectories(Path.of("target/pictures")).resolve(picture + ".png"), picture());
+        for (String selector : selectors) {
+            assertThat(evaluate("""
+                    (element => {
+                        const {left, width, top, bottom} = element.getBoundingClientRect();
+                        return [top + 2, bottom - 2].every(y => element.contains(document.elementFromPoint(left + width / 2, y)));
+                    })(%s)""".formatted(find(selector))))
+                    .as("%s is in view in %s.png", selector, picture)
+                    .isEqualTo("true");
         }
     }
 
@@ -118,7 +231,7 @@ final class Browser implements AutoCloseable {
 
     /** A picture of the window as PNG. */
     byte[] picture() throws IOException {
-        evaluate("new Promise(shown => setTimeout(() => shown(''), 1000))"); // until nothing moves any more
+        pause(1000); // until nothing moves any more
         String data = send("Page.captureScreenshot", Map.of()).get("data").getAsString();
         return Base64.getDecoder().decode(data);
     }
@@ -136,10 +249,15 @@ final class Browser implements AutoCloseable {
         commands.flush();
         while (true) {
             JsonObject answer = receive();
-            if (answer.has("id") && answer.get("id").getAsInt() == id) {
+            if (answer.has("method") && answer.get("method").getAsString().equals("Runtime.exceptionThrown")) {
+                uncaught.add(answer.get("params"));
+            } else if (answer.has("id") && answer.get("id").getAsInt() == id) {
                 if (answer.has("error")) {
                     throw new IOException(method + " fails: " + answer.get("error"));
                 }
+                var thrown = List.copyOf(uncaught);
+                uncaught.clear();
+                assertThat(thrown).as("uncaught exceptions of the page").isEmpty();
                 return answer.getAsJsonObject("result");
             }
         }

@@ -67,7 +67,9 @@ class ForeignRecordingsTest {
     void serversHaveTheNamesOfTheRecording() throws IOException {
         open(ownClocks.replaceAll("\"event\":\"[^\"]*\",", ""));
         assertThat(text(".server .name")).isEqualTo("ada|bob|S0");
-        browser.evaluate("play.goTo(2) + ''");
+        browser.press("Home", 36);
+        browser.press("ArrowRight", 39);
+        browser.click("[data-key=next]");
         assertThat(text("#why")).contains("bob receives from ada: RequestVote", "votes for ada", "f:3");
         assertThat(text(".token[data-to]")).isEqualTo("Vote ✓"); // not the copies that are still fading
     }
@@ -86,7 +88,9 @@ class ForeignRecordingsTest {
                 {"server":1,"term":1,"role":"follower","log":[{"term":1,"command":"a"},{"term":1,"command":"b"},{"term":1}]}
                 {"server":1,"term":2,"role":"follower","snapshot":{"index":1,"term":1},"log":[{"term":2,"command":0.30000000000000004}]}
                 """);
-        browser.evaluate("play.goTo(2) + ''");
+        browser.press("Home", 36);
+        browser.press("ArrowRight", 39);
+        browser.click("[data-key=next]");
         assertThat(text("#why .changes"))
                 .contains("deletes 2 b, 3", "appends 2 0.30000000000000004", "a snapshot replaces the log up to 1");
     }

@@ -1,18 +1,18 @@
 package io.raftkv.raft.explorer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.Gson;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,18 +23,24 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code chromium}, and run only with {@code -Draftkv.explorer.page=true}. They leave pictures in {@code target/pictures}.
  */
 @EnabledIfSystemProperty(named = "raftkv.explorer.page", matches = "true")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LiveClusterTest {
 
     private static final int BASE_PORT = 23_790;
+    private static final int BETWEEN_ACTIONS_MILLIS = 3_000;
+    private static final String CLUSTER = "kv-server/bin/cluster";
+    private static final String LEADER = ".server[data-role=LEADER]";
 
     @TempDir
     static Path directory;
 
     private static Browser browser;
+    private static String address;
 
     @BeforeAll
     static void start() throws Exception {
         cluster("--detach", "--base-port=" + BASE_PORT);
+        address = cluster("watch").strip();
         browser = new Browser(directory.resolve("browser"));
     }
 
@@ -46,82 +52,209 @@ class LiveClusterTest {
 
     @BeforeEach
     void openPageOfAHealthyCluster() throws Exception {
-        cluster("heal");
-        browser.resize(1280, 860);
-        browser.open(cluster("watch").strip());
-        await(
-                "live.servers.length === 3 && live.servers.every(server => server.running && server.leader)"
-                        + " && new Set(live.servers.map(server => server.leader)).size === 1 && document.querySelector('.server')");
+        browser.resize(1366, 768);
+        browser.open(address);
+        browser.evaluate("live.command('heal').then(() => live.command('slow-motion', 'off'))");
+        awaitAgreement();
+    }
+
+    private static void awaitAgreement() throws IOException {
+        browser.await("""
+                live.hasHistory && live.drawing === null && live.leader && live.servers.every(server =>
+                    server.running && server.leader === live.leader.id && server.commitIndex === live.leader.log.at(-1).index)""");
+    }
+
+    /** In slow motion, a busy machine causes no election. Returns the leader. */
+    private static String slowDown() throws IOException {
+        browser.click("[data-key=slow-motion]");
+        browser.await("live.present.isSlowMotion");
+        awaitAgreement();
+        return browser.text(LEADER + " .name");
+    }
+
+    /** Its picture {@code live-partition.png} is that of the README. */
+    @Test
+    @Order(1)
+    void personCanWriteAtAnIsolatedLeaderAndSeeWhyTheEntryIsDiscarded() throws Exception {
+        String old = slowDown();
+        browser.pause(BETWEEN_ACTIONS_MILLIS);
+        browser.click("[aria-label='isolate " + old + "']");
+        browser.pause(BETWEEN_ACTIONS_MILLIS);
+        browser.click("[data-key=put]");
+        browser.awaitText("#now", old + " steps down: no majority for 10 s");
+        browser.await("document.querySelector('" + LEADER + "')");
+        String successor = browser.text(LEADER + " .name");
+        browser.select("[data-key=server]", successor);
+        browser.pause(BETWEEN_ACTIONS_MILLIS);
+        browser.type("[data-key=value]", "blue");
+        browser.pause(BETWEEN_ACTIONS_MILLIS);
+        browser.click("[data-key=put]");
+        browser.awaitText(".answers", successor + ": put color blue → OK");
+        browser.awaitText(".answers", old + ": put color red → outcome unknown");
+        browser.awaitText(".keys [data-server=" + successor + "]", "color = blue");
+        assertThat(browser.text(".keys [data-server=" + old + "]")).doesNotContain("color");
+        assertThat(browser.text(".legend")).contains("a member publishes");
+        browser.assertInView(
+                "live-partition", "td[title$='put color red']", "td[title*='put color blue']", ".progress");
+
+        browser.click("[data-key=heal]");
+        browser.awaitText(".keys [data-server=" + old + "]", "color = blue");
+        awaitAgreement();
+        assertThat(browser.text("#logs")).doesNotContain("put color red");
+        assertEventShows(old + " discards 1 uncommitted entry", "APPEND_ENTRIES_3");
+        assertEventShows(old + " steps down", "LOSE_QUORUM");
+        assertEventShows(successor + " starts an election", "START_ELECTION");
+        assertEventShows("votes for " + successor, "GRANT_VOTE");
+        assertEventShows(successor + " leads", "WIN_ELECTION");
+
+        browser.click(event("put color red"));
+        assertThat(browser.text("#life"))
+                .contains("Never committed", "lost", "discarded by" + old)
+                .doesNotContain("acknowledged", "applied");
+        assertThat(browser.text("#logs")).contains("put color red");
+        browser.assertInView("live-discarded", "#life tr:last-child", ".marked");
+        String moment = browser.text("#why");
+        browser.press("ArrowLeft", 37);
+        assertThat(browser.text("#why")).isNotEqualTo(moment);
+        browser.click("[data-key=present]");
+        assertThat(browser.text("#logs")).contains("put color blue").doesNotContain("put color red");
+    }
+
+    private static void assertEventShows(String words, String rule) throws IOException {
+        String event = event(words);
+        browser.click(event);
+        assertRuleInView(rule);
+        browser.press("Escape", 27);
+        assertThat(browser.has(event + ":focus")).isTrue();
+    }
+
+    private static void assertRuleInView(String rule) throws IOException {
+        assertThat(browser.evaluate("[...document.querySelectorAll('.marked')].map(line => line.textContent).join()"))
+                .contains(rule);
+        browser.assertInView("live-" + rule, "#why [aria-pressed=true]", ".marked");
+    }
+
+    /** Waits for an event with these words, and returns a selector for the latest one. */
+    private static String event(String words) throws IOException {
+        browser.awaitText(".events", words);
+        return "[data-key="
+                + browser.evaluate(
+                        "[...document.querySelectorAll('.events button')].find(event => event.textContent.includes('%s')).dataset.key"
+                                .formatted(words))
+                + "]";
     }
 
     @Test
-    void isolatedLeaderLosesItsEntryAndTheVoteCanBeRevisited() throws Exception {
-        measureDelays();
-        String old = text(".server[data-role=LEADER] .name");
-        choose(old, "color", "red");
-        // In the page and without a pause, because the leader steps down after a second.
-        browser.evaluate("document.querySelector('[aria-label=\"isolate %s\"]').click(); ''".formatted(old));
-        await("live.recording.cuts.length > 0");
-        click("[data-key=put]");
-        await(
-                "[...document.querySelectorAll('.server[data-role=LEADER] .name')].some(name => name.textContent !== '%s')"
-                        .formatted(old));
-        awaitText("#now", old + " steps down: no majority for 1 s");
-        String successor = text(".server[data-role=LEADER] .name");
+    void putThroughAFollowerIsFollowedToItsAnswerWithTheSourceOfEachStep() throws IOException {
+        String leader = slowDown();
+        String follower = browser.text(".server[data-role=FOLLOWER] .name");
+        put(follower, "followed", "yes");
+        browser.enter(event("put followed yes"));
+        browser.await("document.querySelectorAll('#life button').length === 17");
 
-        choose(successor, "color", "blue");
-        click("[data-key=put]");
-        awaitText(".answers", successor + ": put color blue → OK");
-        awaitText(".answers", old + ": put color red → outcome unknown");
-        awaitText(".keys [data-server=" + successor + "]", "color = blue");
-        assertThat(text(".keys [data-server=" + old + "]")).doesNotContain("color");
-        assertThat(text("#logs")).contains("put color red", "put color blue");
-        picture("partition");
+        assertThat(browser.text("#life")).contains("Committed", "committed by" + leader, "answered by" + follower);
+        for (String rule : List.of(
+                "APPEND_COMMAND",
+                "SEND_ENTRIES",
+                "APPEND_ENTRIES_4",
+                "FSYNCED",
+                "FOLLOWER_MATCHES",
+                "COMMIT",
+                "APPEND_ENTRIES_5",
+                "APPLIED",
+                "ANSWERED")) {
+            String row = "#life [data-key=" + rule + "] ";
+            browser.click(row + "button:last-child");
+            assertRuleInView(rule);
+            String line = browser.text(row + ".place").replaceFirst(".*:", "");
+            assertThat(browser.text(".marked[data-number='" + line + "']")).contains(rule);
+        }
+        browser.click("[data-key=present]");
+        long last = Long.parseLong(browser.evaluate("live.leader.commitIndex"));
+        browser.awaitText(".progress", "nextIndex%1$d%1$dmatchIndex%2$d%2$d".formatted(last + 1, last));
+    }
 
-        click("[data-key=heal]");
-        awaitText("#now", old + " discards 1 uncommitted entry");
-        awaitText(".keys [data-server=" + old + "]", "color = blue");
-        assertThat(text("#logs")).doesNotContain("put color red");
-        System.out.println("milliseconds from a server's step to the page: " + browser.evaluate("delays.join(' ')"));
+    @Test
+    void oneButtonWritesAtALeaderThatHasJustBeenCutOff() throws IOException {
+        browser.type("[data-key=value]", "late");
+        browser.click("[data-key=isolate-and-put]");
+        browser.awaitText(".answers", "put color late → outcome unknown");
+        browser.awaitText("#logs", "put color late");
+        browser.await("!live.present.isSlowMotion");
+    }
 
+    @Test
+    void clicksFocusSelectionAndScrollPositionsSurviveRedraws() throws IOException {
+        slowDown();
         browser.evaluate(
-                "[...document.querySelectorAll('.events button')].find(b => b.textContent.includes('votes for %s')).click(); ''"
-                        .formatted(successor));
-        assertThat(text("#why")).contains("votes for " + successor, "grant the vote", "Raft.java", "onRequestVote");
-        assertThat(text("#logs")).contains("put color red");
-        picture("vote");
-        String moment = text("#why h2");
-        browser.press("ArrowLeft", 37);
-        assertThat(text("#why h2")).isNotEqualTo(moment);
+                "Promise.all(Array.from({length: 15}, (_, i) => live.command('put', 'n1', 'busy', `${i}`))).then(() => '')");
+        awaitAgreement();
+        browser.evaluate("""
+                setInterval(() => live.draw(), 20);
+                var clicks = 0;
+                live.panel.act = () => clicks++; ''""");
+        for (int i = 0; i < 20; i++) {
+            browser.click("[aria-label='isolate n1']");
+            browser.press(" ", 32);
+        }
+        assertThat(browser.evaluate("clicks")).isEqualTo("40");
 
-        click("[data-key=present]");
-        assertThat(text("#logs")).contains("put color blue").doesNotContain("put color red");
+        browser.evaluate("""
+                getSelection().selectAllChildren(document.querySelector(".keys b"));
+                document.querySelector("#logs .scroll").scrollLeft = 30;
+                byId("side").scrollTop = 200;
+                live.command("put", "n1", "busy", "again")""");
+        browser.awaitText(".events", "put busy again");
+        assertThat(
+                        browser.evaluate(
+                                "[document.activeElement.ariaLabel, getSelection(), document.querySelector('#logs .scroll').scrollLeft, byId('side').scrollTop >= 200].join()"))
+                .isEqualTo("isolate n1,n1 has now ,30,true");
+    }
+
+    @Test
+    void fiveServersAndTheLifeOfAPutFitOnALaptop() throws Exception {
+        String data = "--data-dir=" + directory.resolve("five");
+        try {
+            Launcher.run(CLUSTER, data, "--detach", "--size=5", "--slow-motion", "--base-port=" + (BASE_PORT + 10));
+            browser.open(Launcher.run(CLUSTER, data, "watch").strip());
+            awaitAgreement();
+            put("n1", "five", "rows");
+            browser.awaitText(".answers", "OK");
+            browser.assertInView(
+                    "live-five",
+                    "#logs thead th",
+                    "#logs tr:nth-child(5) th",
+                    ".legend",
+                    LEADER,
+                    "[aria-label='isolate n3']",
+                    ".events button");
+            browser.click("td[title*='put five rows']");
+            browser.assertInView("live-five-life", "#life [data-key=ANSWERED]", "#why [aria-pressed=true]", ".marked");
+            browser.resize(1366, 640); // what the browser's own bars leave
+            browser.click("[data-key=present]");
+            browser.assertInView(
+                    "live-five-low",
+                    "#logs tr:nth-child(5) th",
+                    LEADER,
+                    "[aria-label='isolate n2']",
+                    "[aria-label='isolate n3']");
+        } finally {
+            Launcher.run(CLUSTER, data, "stop");
+        }
     }
 
     @Test
     void pageThatOpensLaterShowsOldEntriesAsDurable() throws Exception {
-        choose(text(".server[data-role=LEADER] .name"), "durable", "yes");
-        click("[data-key=put]");
-        awaitText(".answers", "put durable yes → OK");
+        put(slowDown(), "durable", "yes");
+        browser.awaitText(".answers", "put durable yes → OK");
         String areAllDurable =
                 "document.querySelector('#logs td.entry') && !document.querySelector('#logs td.unforced')";
-        await(areAllDurable);
+        browser.await(areAllDurable);
 
-        browser.open(cluster("watch").strip());
+        browser.open(address);
 
-        awaitText("#logs", "put durable yes");
-        await(areAllDurable);
-    }
-
-    /** Only printed, because it depends on the machine. The traces have the times of {@link System#nanoTime}. */
-    private static void measureDelays() throws IOException {
-        browser.evaluate("""
-                var delays = [], seen = new Set(live.sentences);
-                new MutationObserver(() => requestAnimationFrame(() => live.sentences.filter(told => !seen.has(told)).forEach(told => {
-                    seen.add(told);
-                    delays.push(Math.round(Date.now() - %d - told.now / 1e6));
-                }))).observe(document.getElementById("now"), {childList: true, subtree: true}); ''
-                """.formatted(System.currentTimeMillis() - System.nanoTime() / 1_000_000));
+        browser.awaitText("#logs", "put durable yes");
+        browser.await(areAllDurable);
     }
 
     @ParameterizedTest
@@ -133,30 +266,29 @@ class LiveClusterTest {
         "snapshot, installs a snapshot"
     })
     void experimentShowsWhatItPromises(String id, String result) throws IOException {
-        browser.evaluate("var list = document.querySelector('[data-key=experiment]'); list.value = '%s';".formatted(id)
-                + " list.dispatchEvent(new Event('change')); ''");
-        assertThat(text("#task")).doesNotContain(result);
-        click("[data-key=option1]");
-        while (!text("#task").contains("Done.")) {
-            click("[data-key=step]");
-            await("!live.experiments.isBusy");
-            assertThat(text("#task")).doesNotContain("did not go as planned");
+        browser.select("[data-key=experiment]", id);
+        assertThat(browser.text("#task")).doesNotContain(result);
+        browser.click("[data-key=option1]");
+        while (!browser.text("#task").contains("Done.")) {
+            browser.press("Enter", 13); // the focus follows the steps
+            browser.await("!live.experiments.isBusy");
+            assertThat(browser.text("#task")).doesNotContain("did not go as planned");
         }
-        assertThat(text("#task")).contains(result);
-        picture(id);
+        assertThat(browser.text("#task")).contains(result);
+        browser.assertInView("live-" + id, "[data-key=again]");
     }
 
     @Test
     void keysAndValuesOfOtherClientsStayText() throws Exception {
-        run(
-                "../../kv-client/bin/kvctl",
+        Launcher.run(
+                "kv-client/bin/kvctl",
                 "--endpoints=:" + BASE_PORT,
                 "--command-timeout=1m",
                 "put",
                 "<b>",
                 "<img/src=x>");
-        awaitText(".keys", "<b> = <img/src=x>");
-        awaitText("#logs", "put <b> <img/src=x>");
+        browser.awaitText(".keys", "<b> = <img/src=x>");
+        browser.awaitText("#logs", "put <b> <img/src=x>");
         assertThat(browser.evaluate("String(document.querySelectorAll('img').length)"))
                 .isEqualTo("0");
     }
@@ -182,57 +314,16 @@ class LiveClusterTest {
                         """)).isEqualTo("true");
     }
 
-    private static void choose(String server, String key, String value) throws IOException {
-        browser.evaluate(
-                "live.panel.server.value = '%s'; live.panel.key.value = '%s'; live.panel.value.value = '%s'; ''"
-                        .formatted(server, key, value));
-    }
-
-    private static void click(String selector) throws IOException {
-        browser.evaluate("document.querySelector(" + new Gson().toJson(selector) + ").click(); ''");
-    }
-
-    private static String text(String selector) throws IOException {
-        return browser.evaluate("document.querySelector(" + new Gson().toJson(selector) + ").textContent");
-    }
-
-    private static void awaitText(String selector, String part) throws IOException {
-        await("document.querySelector(%s)?.textContent.includes(%s)"
-                .formatted(new Gson().toJson(selector), new Gson().toJson(part)));
-    }
-
-    private static void await(String condition) throws IOException {
-        String text = browser.evaluate("""
-                (async () => {
-                    for (const end = Date.now() + 90_000; !(%s); await new Promise(wake => setTimeout(wake, 10))) {
-                        if (Date.now() > end) return "the page says: " + document.body.innerText;
-                    }
-                    return "";
-                })()""".formatted(condition));
-        assertThat(text).as(condition).isEmpty();
-    }
-
-    private static void picture(String name) throws IOException {
-        Files.write(
-                Files.createDirectories(Path.of("target/pictures")).resolve("live-" + name + ".png"),
-                browser.picture());
+    private static void put(String server, String key, String value) throws IOException {
+        browser.select("[data-key=server]", server);
+        browser.type("[data-key=key]", key);
+        browser.type("[data-key=value]", value);
+        browser.press("Enter", 13);
     }
 
     private static String cluster(String... arguments) throws Exception {
-        var command = new ArrayList<>(List.of("../../kv-server/bin/cluster"));
-        command.addAll(List.of(arguments));
-        command.add("--data-dir=" + directory.resolve("cluster"));
-        return run(command.toArray(String[]::new));
-    }
-
-    private static String run(String... command) throws Exception {
-        var process = new ProcessBuilder(command)
-                .redirectError(directory.resolve("errors").toFile())
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor())
-                .as("%s%s", output, Files.readString(directory.resolve("errors")))
-                .isZero();
-        return output;
+        var all = new ArrayList<>(List.of(arguments));
+        all.add("--data-dir=" + directory.resolve("cluster"));
+        return Launcher.run(CLUSTER, all.toArray(String[]::new));
     }
 }

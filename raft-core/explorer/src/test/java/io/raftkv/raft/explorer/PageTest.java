@@ -1,6 +1,7 @@
 package io.raftkv.raft.explorer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.raft.core.Effects;
 import io.raftkv.raft.core.Input;
@@ -59,36 +60,61 @@ class PageTest {
     }
 
     @Test
+    void uncaughtExceptionOfThePageFailsATest() {
+        assertThatThrownBy(() -> {
+                    browser.evaluate("byId('theme').onclick = async () => missing(); ''");
+                    browser.click("#theme");
+                    browser.pause(100);
+                })
+                .hasMessageContaining("uncaught exceptions of the page");
+    }
+
+    @Test
+    void buttonsWorkWhileTheClusterRunsByItself() throws IOException {
+        browser.select("[aria-label=Speed]", "80");
+        browser.click("[data-key=play]");
+        browser.await("player.isPlaying");
+        browser.evaluate(
+                "var pressed = 0; addEventListener('pointerdown', event => pressed += event.target.matches('[data-key=propose1]'))");
+        while (!browser.evaluate("pressed").equals("10")) {
+            browser.click("[data-key=propose1]");
+        }
+        assertThat(browser.evaluate("play.actions.filter(action => action === 'p1').length"))
+                .isEqualTo("10");
+    }
+
+    @Test
     void electionByHand() throws IOException {
-        click("[data-key=timer2]");
-        click(".token[data-to='1']");
-        click(".token[data-to='2']");
-        click(".token[data-to='1'][aria-label*='RequestVote']");
-        click(".token[data-to='2']");
-        assertThat(text(".server[data-role=LEADER] h2")).startsWith("S2");
-        assertThat(text("#why")).contains("votes from a majority", "Leader.java");
+        browser.click("[data-key=timer2]");
+        browser.click(".token[data-to='1']");
+        browser.click(".token[data-to='2']");
+        browser.click(".token[data-to='1'][aria-label*='RequestVote']");
+        browser.click(".token[data-to='2']");
+        assertThat(browser.text(".server[data-role=LEADER] h2")).startsWith("S2");
+        assertThat(browser.text("#why")).contains("votes from a majority", "Leader.java");
     }
 
     @Test
     void commandToItsCommitWithTheKeyboard() throws IOException {
         browser.press("ArrowRight", 39);
         browser.press("a", 65);
-        click("[data-key=propose2]");
+        browser.click("[data-key=propose2]");
         browser.press("a", 65);
-        assertThat(text("#logs [data-role=LEADER] .state")).isEqualTo("a");
+        assertThat(browser.text("#logs [data-role=LEADER] .state")).isEqualTo("a");
     }
 
     @Test
     void electionWithTheKeyboardIsHeard() throws IOException {
         browser.press("2", 50);
         pressEnter();
-        assertThat(text("#announcement"))
+        assertThat(browser.text("#announcement"))
                 .isEqualTo("The timer of S2 runs out. S2 follower to pre-candidate. 2 messages on the way. ");
         browser.press("m", 77);
         for (int message = 0; message < 7; message++) {
             pressEnter();
         }
-        assertThat(text("#announcement")).startsWith("S2 receives from S1: vote granted. S2 candidate to leader.");
+        assertThat(browser.text("#announcement"))
+                .startsWith("S2 receives from S1: vote granted. S2 candidate to leader.");
         assertThat(browser.spoken())
                 .contains("heading S2 ★ leader", "button Append ⚙: AppendEntries, from S2 to S1, term 1");
     }
@@ -103,22 +129,22 @@ class PageTest {
             assertThat(browser.spoken()).as(run).hasSizeGreaterThan(15).noneMatch(name -> name.matches("\\w+ \\W*"));
         }
         browser.open(PAGE + "#3.t2");
-        click("[data-key=more2]");
+        browser.click("[data-key=more2]");
         assertThat(browser.spoken()).contains("menuitem Crash", "menuitemcheckbox Connection to S3");
     }
 
     /** The focus would otherwise begin at the top of the page again. */
     @Test
     void focusStaysWhereTheReaderActs() throws IOException {
-        click("[data-key=more2]");
-        click("[data-key=connection3]");
+        browser.click("[data-key=more2]");
+        browser.click("[data-key=connection3]");
         assertThat(focus()).isEqualTo("connection3");
-        click("[data-key=connection1]");
+        browser.click("[data-key=connection1]");
         assertThat(browser.evaluate("document.querySelector('[data-key=connection1]').ariaChecked"))
                 .isEqualTo("false");
-        click(".menu [role=menuitem]:nth-of-type(2)");
+        browser.click(".menu [role=menuitem]:nth-of-type(2)");
         assertThat(focus()).isEqualTo("timer2");
-        assertThat(text("[data-key=timer2]")).isEqualTo("Restart");
+        assertThat(browser.text("[data-key=timer2]")).isEqualTo("Restart");
     }
 
     private static String focus() throws IOException {
@@ -126,26 +152,26 @@ class PageTest {
     }
 
     private static void pressEnter() throws IOException {
-        browser.evaluate("document.activeElement.click()"); // as a browser does
+        browser.press("Enter", 13);
     }
 
     @Test
     void otherFutureBeginsOneStepBackAndTheFormerOneIsNotLost() throws IOException {
-        click("[data-key=timer2]");
-        click("[data-key=next]");
+        browser.click("[data-key=timer2]");
+        browser.click("[data-key=next]");
         String former = run();
         browser.press("ArrowLeft", 37);
-        click("[data-key=timer3]");
+        browser.click("[data-key=timer3]");
         assertThat(run()).isEqualTo("#3.t2.t3");
-        click("[data-key=former]");
+        browser.click("[data-key=former]");
         assertThat(run()).startsWith(former);
     }
 
     @Test
     void linkRestoresTheRunAndTheMoment() throws IOException {
         browser.open(PAGE + "#5.t2.d1.d2.x3@3");
-        assertThat(text("output")).isEqualTo("3 / 4");
-        assertThat(text("#why h2")).isEqualTo("S3 receives from S2: PreVote");
+        assertThat(browser.text("output")).isEqualTo("3 / 4");
+        assertThat(browser.text("#why h2")).isEqualTo("S3 receives from S2: PreVote");
         assertThat(run()).isEqualTo("#5.t2.d1.d2.x3@3");
     }
 
@@ -157,10 +183,11 @@ class PageTest {
     @MethodSource("mistakes")
     void brokenRuleLeadsToABrokenGuarantee(Mistake mistake) throws IOException {
         browser.evaluate("open({size: '3', mistake: '" + mistake.id() + "', actions: []}, 0)");
-        assertThat(text("#why h2")).isEqualToIgnoringCase(mistake.title().replaceAll(" \\(.*\\)$", ""));
-        click("[data-key=example]");
+        assertThat(browser.text("#why h2"))
+                .isEqualToIgnoringCase(mistake.title().replaceAll(" \\(.*\\)$", ""));
+        browser.click("[data-key=example]");
         browser.press("End", 35);
-        assertThat(text(".broken h2")).endsWith("is broken");
+        assertThat(browser.text(".broken h2")).endsWith("is broken");
     }
 
     @Test
@@ -205,7 +232,7 @@ class PageTest {
                             await openLesson(id);
                             before.forEach(action => play.act(action));
                             for (let clicks = 0; clicks < 100 && !lesson.isDone; clicks++) {
-                                document.querySelector("[data-key=show]").click();
+                                lesson.showMe();
                             }
                             unsolved.push(...lesson.isDone ? [] : [`${id} after ${before}`]);
                         }
@@ -217,15 +244,15 @@ class PageTest {
     @Test
     void showMeKeepsTheReadersStepsIfTheyLeadToTheGoal() throws IOException {
         browser.open(PAGE + "#3p.t2.d2&first-election");
-        click("[data-key=show]");
+        browser.click("[data-key=show]");
         assertThat(run()).startsWith("#3p.t2.d2.d");
     }
 
     @Test
     void hintForFigure8WorksIfFollowedLiterally() throws IOException {
         browser.open(PAGE + "#&figure-8");
-        click("[data-key=hint]");
-        assertInView("hint", ".hint li", "[data-key=show]");
+        browser.click("[data-key=hint]");
+        browser.assertInView("hint", ".hint li", "[data-key=show]");
         browser.evaluate("""
                 const oldest = letter => play.act(letter + play.view.messages[0].number);
                 const until = (id, holds) => { while (!holds(serverIn(play.view, id))) oldest("d"); };
@@ -236,46 +263,46 @@ class PageTest {
                 acts("lose x3 s2 t2 all t2");
                 until(1, server => server.log.at(-1).type === "COMMAND");
                 acts("x2 s3 t3 all t3 all");""");
-        assertThat(text("#task")).contains("Done.");
+        assertThat(browser.text("#task")).contains("Done.");
     }
 
     @Test
     void firstLessonIsThePapersElectionAndItsAnswerLeavesTheCodeInView() throws IOException {
         browser.open(PAGE + "#&first-election");
-        click("[data-key=timer2]");
-        click(".token[data-to='1']");
-        click("[data-key=option0]");
-        assertThat(text("#task")).contains("Right. The answer is “Start a new term and request votes”");
-        assertThat(text(".server[data-role=CANDIDATE]")).contains("1 of 3 votes", "1 on the way");
-        assertInView("answered", "#task details", "#why h2", ".marked");
+        browser.click("[data-key=timer2]");
+        browser.click(".token[data-to='1']");
+        browser.click("[data-key=option0]");
+        assertThat(browser.text("#task")).contains("Right. The answer is “Start a new term and request votes”");
+        assertThat(browser.text(".server[data-role=CANDIDATE]")).contains("1 of 3 votes", "1 on the way");
+        browser.assertInView("answered", "#task details", "#why h2", ".marked");
     }
 
     @Test
     void heartbeatResetsTheTimerAndTheLeaderShowsItsIndexes() throws IOException {
         browser.open(PAGE + "#&normal-replication");
-        click("[data-key=timer2]");
-        click(".token[data-to='1']");
-        assertThat(text(".source")).contains("RESET_ELECTION_TIMER");
-        assertThat(text(".progress")).isEqualTo("S1S3nextIndex22matchIndex11");
-        assertInView("heartbeat", ".progress", ".marked", ".legend");
+        browser.click("[data-key=timer2]");
+        browser.click(".token[data-to='1']");
+        assertThat(browser.text(".source")).contains("RESET_ELECTION_TIMER");
+        assertThat(browser.text(".progress")).isEqualTo("S1S3nextIndex22matchIndex11");
+        browser.assertInView("heartbeat", ".progress", ".marked", ".legend");
     }
 
     @Test
     void columnsStayWhenRolesChangeAndTheLegendHasAllSigns() throws IOException {
         String column = "document.querySelector('#logs td').offsetLeft";
         String before = browser.evaluate(column);
-        click("[data-key=timer2]");
+        browser.click("[data-key=timer2]");
         assertThat(browser.evaluate(column)).isEqualTo(before);
-        assertThat(text(".legend")).contains("⚙", "–");
+        assertThat(browser.text(".legend")).contains("⚙", "–");
     }
 
     @Test
     void controlsCanBeTappedOnAPhone() throws IOException {
         browser.resize(375, 667);
-        assertInView("phone", "#beginning");
+        browser.assertInView("phone", "#beginning");
         browser.open(PAGE + "#5.t2");
-        click("[data-key=all]");
-        assertInView("phone-leader", ".progress", "[data-key=more2]");
+        browser.click("[data-key=all]");
+        browser.assertInView("phone-leader", ".progress", "[data-key=more2]");
     }
 
     @Test
@@ -287,40 +314,40 @@ class PageTest {
                 ], "trace"))))""");
         awaitRecording();
         browser.press("ArrowRight", 39);
-        assertThat(text("#why h2")).isEqualTo("The timer of n1 runs out");
-        assertThat(text("#network") + text("#logs")).doesNotContainPattern("S\\d");
+        assertThat(browser.text("#why h2")).isEqualTo("The timer of n1 runs out");
+        assertThat(browser.text("#network") + browser.text("#logs")).doesNotContainPattern("S\\d");
         browser.press("End", 35);
-        assertThat(text(".server[data-role=DOWN] h2")).startsWith("n1");
+        assertThat(browser.text(".server[data-role=DOWN] h2")).startsWith("n1");
     }
 
     @Test
     void failureOpensAtTheFirstStepThatBreaksARule() throws IOException {
         String failing = "(await embedded('snapshot-for-a-slow-follower') + JSON.stringify({broken: 'later'}))";
         drop("correct.json", failing);
-        assertThat(text(".broken p")).isEqualTo("later");
+        assertThat(browser.text(".broken p")).isEqualTo("later");
         openPage();
         drop("wrong.json", failing + ".replace(/(.prevLog.:[^}]*.index.:1,.term.):1/g, '$1:7')");
-        assertThat(text(".suspect p")).contains("follows entry 1 of term 7, but its own entry 1 has term 1");
-        assertThat(text(".source")).contains("onAppendEntries");
+        assertThat(browser.text(".suspect p")).contains("follows entry 1 of term 7, but its own entry 1 has term 1");
+        assertThat(browser.text(".source")).contains("onAppendEntries");
     }
 
     @Test
     void failureShowsItsVerdictFirstOnAPhone() throws IOException {
         browser.resize(375, 667);
         drop("failed.json", "(await embedded('snapshot-for-a-slow-follower') + JSON.stringify({broken: 'later'}))");
-        assertInView("phone-failure", ".broken");
+        browser.assertInView("phone-failure", ".broken");
     }
 
     @Test
     void goalThatIsReachedWhileAllMessagesArriveCounts() throws IOException {
         browser.evaluate("openLesson('follower-ahead').then(() => '')");
-        click("[data-key=more2]");
-        click(".menu > [role=menuitem]:last-child");
-        click("[data-key=timer3]");
+        browser.click("[data-key=more2]");
+        browser.click(".menu > [role=menuitem]:last-child");
+        browser.click("[data-key=timer3]");
         browser.press("a", 65);
-        assertThat(text("#task")).contains("Done. Only a follower deletes entries");
-        click("[data-key=moment]");
-        assertThat(text("#why .changes")).contains("S2 deletes 2 a");
+        assertThat(browser.text("#task")).contains("Done. Only a follower deletes entries");
+        browser.click("[data-key=moment]");
+        assertThat(browser.text("#why .changes")).contains("S2 deletes 2 a");
     }
 
     @Test
@@ -346,29 +373,29 @@ class PageTest {
         browser.press("ArrowRight", 39);
         browser.press("ArrowRight", 39);
         browser.press("ArrowRight", 39);
-        assertThat(text("#why")).contains("S3 receives from S1: AppendEntries", "Follower.java");
+        assertThat(browser.text("#why")).contains("S3 receives from S1: AppendEntries", "Follower.java");
         browser.press("End", 35);
-        assertThat(text("#logs tbody tr:last-child .snapshot")).isEqualTo("snapshot");
-        assertThat(text("#why")).contains("What happened, and why");
+        assertThat(browser.text("#logs tbody tr:last-child .snapshot")).isEqualTo("snapshot");
+        assertThat(browser.text("#why")).contains("What happened, and why");
         browser.press("Home", 36);
-        assertThat(text("#why")).contains("Predict: what does the leader's log look like");
+        assertThat(browser.text("#why")).contains("Predict: what does the leader's log look like");
     }
 
     @Test
     void recordedDiskLosesWhatWasNotForced() throws IOException {
         browser.evaluate("openLesson('torn-log-tail-against-a-damaged-middle').then(() => '')");
         browser.evaluate("play.goTo(play.actions.indexOf('x3') + 1) + ''");
-        assertThat(text("#why .changes")).contains("S3 loses an entry that was not durable");
+        assertThat(browser.text("#why .changes")).contains("S3 loses an entry that was not durable");
     }
 
     /** A trace is what a node writes with a JsonTrace: the steps, without what only a recording has. */
     @Test
     void traceOfANodeIsOpenedByDroppingIt() throws IOException {
         drop("s2.json", "trace(await embedded('snapshot-for-a-slow-follower'), 2)");
-        assertThat(text("#why")).contains("What these servers did");
-        assertThat(text(".server:not([data-role=DOWN]) h2")).isEqualTo("S2follower");
+        assertThat(browser.text("#why")).contains("What these servers did");
+        assertThat(browser.text(".server:not([data-role=DOWN]) h2")).isEqualTo("S2follower");
         browser.press("ArrowRight", 39);
-        assertThat(text("#why h2")).isEqualTo("S2 receives from S1: PreVote");
+        assertThat(browser.text("#why h2")).isEqualTo("S2 receives from S1: PreVote");
     }
 
     @Test
@@ -380,24 +407,24 @@ class PageTest {
                 })()""");
         awaitRecording();
         browser.press("ArrowRight", 39);
-        assertThat(text("#why h2")).isEqualTo("The timer of S1 runs out");
+        assertThat(browser.text("#why h2")).isEqualTo("The timer of S1 runs out");
         browser.press("ArrowRight", 39);
-        assertThat(text("#why h2")).contains("receives from S1: PreVote");
+        assertThat(browser.text("#why h2")).contains("receives from S1: PreVote");
     }
 
     @Test
     void fileThatCannotBeOpenedGetsOneLine() throws IOException {
         drop("notes.txt", "'Dear diary'");
-        assertThat(text("#unreadable p"))
+        assertThat(browser.text("#unreadable p"))
                 .isEqualTo("notes.txt:1: expected one JSON object on this line, but found Dear diary");
         drop("new.json", "'{\"recording\":2}'");
-        assertThat(text("#unreadable p"))
+        assertThat(browser.text("#unreadable p"))
                 .isEqualTo(
                         "new.json was written by a newer version of raft-kv. Open it with the explorer of that version.");
         drop("empty.json", "''");
-        assertThat(text("#unreadable p")).isEqualTo("empty.json contains no steps of servers.");
+        assertThat(browser.text("#unreadable p")).isEqualTo("empty.json contains no steps of servers.");
         drop("strange.json", "'{\"server\":1,\"now\":0,\"after\":{\"role\":\"LEADER\"}}'");
-        assertThat(text("#unreadable p")).isEqualTo("strange.json:1: \"after.firstIndex\" is missing");
+        assertThat(browser.text("#unreadable p")).isEqualTo("strange.json:1: \"after.firstIndex\" is missing");
         assertThat(run()).isEqualTo("#3");
     }
 
@@ -431,9 +458,9 @@ class PageTest {
         Path page = Files.writeString(directory.resolve("servers.html"), ExplorerPage.of(recording));
         browser.open(page.toUri().toString());
         awaitRecording();
-        assertThat(text(".broken h2")).isEqualTo("Election Safety is broken");
+        assertThat(browser.text(".broken h2")).isEqualTo("Election Safety is broken");
         browser.press("Home", 36);
-        assertThat(text("#why h2")).isEqualTo("Vote survives a crash");
+        assertThat(browser.text("#why h2")).isEqualTo("Vote survives a crash");
     }
 
     @Test
@@ -466,27 +493,13 @@ class PageTest {
                 .toString());
         awaitRecording();
 
-        assertThat(text("#why")).contains("S1 should <b>not</b> do this.", "term 1499 → 1500", "your code");
-        assertThat(text(".marked")).isEqualTo(line + "\n");
-        assertInView("suspect", ".suspect p", ".marked");
-        click("[data-key=method1]");
-        assertThat(text(".marked")).isEqualTo("void other() {}\n");
-        click("[data-key=failure]");
-        assertThat(text(".broken h2")).isEqualTo("Election Safety is broken");
-    }
-
-    /** Asserts that elements are in the window and uncovered, and saves a picture in {@code target/pictures}. */
-    private static void assertInView(String picture, String... selectors) throws IOException {
-        Files.write(Files.createDirectories(Path.of("target/pictures")).resolve(picture + ".png"), browser.picture());
-        for (String selector : selectors) {
-            assertThat(browser.evaluate("""
-                    (element => {
-                        const {left, width, top, bottom} = element.getBoundingClientRect();
-                        return [top + 2, bottom - 2].every(y => element.contains(document.elementFromPoint(left + width / 2, y)));
-                    })(document.querySelector("%s"))""".formatted(selector)))
-                    .as("%s is in view in %s.png", selector, picture)
-                    .isEqualTo("true");
-        }
+        assertThat(browser.text("#why")).contains("S1 should <b>not</b> do this.", "term 1499 → 1500", "your code");
+        assertThat(browser.text(".marked")).isEqualTo(line + "\n");
+        browser.assertInView("suspect", ".suspect p", ".marked");
+        browser.click("[data-key=method1]");
+        assertThat(browser.text(".marked")).isEqualTo("void other() {}\n");
+        browser.click("[data-key=failure]");
+        assertThat(browser.text(".broken h2")).isEqualTo("Election Safety is broken");
     }
 
     /** What the tests of recordings need in the page. */
@@ -541,14 +554,6 @@ class PageTest {
                     .as("run %d: %s", seed, actions)
                     .isEqualTo(String.valueOf(seen.toString().hashCode()));
         }
-    }
-
-    private static void click(String selector) throws IOException {
-        browser.evaluate("document.querySelector(\"%s\").click()".formatted(selector));
-    }
-
-    private static String text(String selector) throws IOException {
-        return browser.evaluate("document.querySelector(\"%s\").textContent".formatted(selector));
     }
 
     private static String run() throws IOException {
