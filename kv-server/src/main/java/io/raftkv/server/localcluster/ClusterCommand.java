@@ -61,7 +61,7 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Option(
             names = "--slow-motion",
-            description = "Stretch the timers and delay all messages, so that a person can follow an election.")
+            description = "Begin with slow clocks and delayed messages, so that a person can follow an election.")
     private boolean slowMotion;
 
     @Option(
@@ -88,6 +88,16 @@ public final class ClusterCommand implements Callable<Integer> {
             description = "Run all servers in one JVM, for a debugger. Their clock stops while the debugger holds all"
                     + " threads.")
     private boolean inProcess;
+
+    /** The script {@code cluster} makes the JVM listen there. */
+    @Option(
+            names = "--debug",
+            paramLabel = "PORT",
+            arity = "0..1",
+            fallbackValue = "5005",
+            description =
+                    "Like --in-process, but then stop the servers' clock, and wait for a debugger on this port of 127.0.0.1. Default: ${FALLBACK-VALUE}")
+    private @Nullable Integer debugPort;
 
     @SuppressWarnings("unused")
     @Option(names = "--help", usageHelp = true, scope = ScopeType.INHERIT, description = "Print this help.")
@@ -124,17 +134,19 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        inProcess |= debugPort != null;
         if ((plain || inProcess) && (slowMotion || page != null)) {
-            throw new StartRefusedException("--slow-motion and --page work neither with --plain nor with --in-process");
+            throw new StartRefusedException(
+                    "--slow-motion and --page work neither with --plain nor with --in-process or --debug");
         }
         if (inProcess && detach) {
             throw new StartRefusedException(
-                    "--detach does not work with --in-process, whose servers end with this command");
+                    "--detach does not work with --in-process or --debug, whose servers end with this command");
         }
         var members = members(new ClusterFile(dataDir));
         var foreground = new Foreground(members, out);
         if (inProcess) {
-            return foreground.runInProcess(dataDir);
+            return foreground.runInProcess(dataDir, debugPort);
         }
         if (trace) {
             makeDirectoryForTraces();

@@ -145,8 +145,12 @@ final class Foreground {
         return keepsRunning(cluster);
     }
 
-    /** Starts the servers in this JVM, which runs until it receives a signal. */
-    int runInProcess(Path clusterDir) throws InterruptedException {
+    /**
+     * Starts the servers in this JVM, which runs until it receives a signal.
+     *
+     * @param debugPort where this JVM listens for a debugger, if the servers must wait for one; otherwise null
+     */
+    int runInProcess(Path clusterDir, @Nullable Integer debugPort) throws InterruptedException {
         LocalLayout.requireFreePorts(members, clusterDir);
         var file = new ClusterFile(clusterDir);
         file.write(LocalClusterState.stopped(members));
@@ -161,6 +165,15 @@ final class Foreground {
             while (!announcements.isComplete()) {
                 announcements.update(view);
                 Thread.sleep(STEP_MILLIS);
+            }
+            if (debugPort != null) {
+                LocalMember leader = cluster.stopClockWhenIdle(view);
+                out.println("the servers' clock stands still, and they wait for a debugger at " + LocalMember.HOST + ":"
+                        + debugPort);
+                out.println("attach it, set the breakpoints of raft-core/docs/debugging.md, and put at the leader, "
+                        + leader.name() + ":");
+                out.println("  " + ScriptPath.of("kv-client/bin/kvctl") + " --endpoints=" + leader.endpoint()
+                        + " --command-timeout=24h put greeting hello");
             }
         }
         Thread.currentThread().join();

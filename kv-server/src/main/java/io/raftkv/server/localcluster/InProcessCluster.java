@@ -1,16 +1,21 @@
 package io.raftkv.server.localcluster;
 
+import io.raftkv.raft.core.DebugText;
 import io.raftkv.server.KvServer;
 import io.raftkv.server.config.ServerCommand;
 import io.raftkv.server.config.ServerConfig;
+import io.raftkv.server.members.ClusterIdentity;
+import io.raftkv.server.state.RequestText;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +26,9 @@ final class InProcessCluster implements AutoCloseable {
 
     private static final List<String> TIMERS = List.of("--heartbeat-interval=200", "--election-timeout=2000");
 
+    /** Time for the members to publish their attributes, or for the last heartbeat to be answered. */
+    private static final int SETTLE_MILLIS = 1000;
+
     private final PausableClock clock = PausableClock.start();
     private final List<KvServer> servers = new ArrayList<>();
 
@@ -28,9 +36,14 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Starts all servers. If one of them cannot start, none keeps running. */
     static InProcessCluster start(List<LocalMember> members, Path clusterDir) {
+        System.setProperty("raftkv.peer-ping-timeout-seconds", "86400");
         var cluster = new InProcessCluster();
         try {
             cluster.startAll(members, clusterDir);
+            var names = cluster.servers.stream()
+                    .map(KvServer::identity)
+                    .collect(Collectors.toMap(ClusterIdentity::memberId, ClusterIdentity::name));
+            DebugText.use(names, new RequestText()::of);
             return cluster;
         } catch (RuntimeException | Error e) {
             cluster.close();
@@ -58,6 +71,28 @@ final class InProcessCluster implements AutoCloseable {
         }
     }
 
+    /**
+     * Stops the clock once all servers have applied the same log, and returns the leader. From then on there are no
+     * heartbeats, so only a client's request reaches a breakpoint.
+     */
+    LocalMember stopClockWhenIdle(ClusterView view) throws InterruptedException {
+        Optional<LocalMember> leader;
+        do {
+            clock.setPaused(false);
+            Thread.sleep(SETTLE_MILLIS);
+            clock.setPaused(true);
+            var statuses = view.ask();
+            leader = ClusterView.leader(statuses)
+                    .filter(found -> statuses.size() == servers.size()
+                            && statuses.values().stream()
+                                    .allMatch(status -> status.appliedIndex()
+                                            == found.getValue().lastIndex()))
+                    .map(Map.Entry::getKey);
+        } while (leader.isEmpty());
+        Thread.sleep(SETTLE_MILLIS);
+        return leader.get();
+    }
+
     private static ServerConfig config(LocalMember member, List<LocalMember> all, Path clusterDir) {
         var flags = new ArrayList<>(member.serverFlags(clusterDir, all));
         flags.addAll(TIMERS);
@@ -67,6 +102,7 @@ final class InProcessCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        clock.setPaused(false); // a stop has timeouts
         servers.forEach(KvServer::close);
         clock.close();
     }

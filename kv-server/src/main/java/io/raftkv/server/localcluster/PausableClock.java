@@ -22,6 +22,7 @@ public final class PausableClock implements LongSupplier, AutoCloseable {
     private final long maxStepNanos;
     private long lastReal;
     private volatile long now;
+    private volatile boolean isPaused;
     private volatile boolean closed;
 
     PausableClock(long realNow, Duration maxStep) {
@@ -41,9 +42,14 @@ public final class PausableClock implements LongSupplier, AutoCloseable {
         return now;
     }
 
+    /** Makes the clock stand still even while the JVM runs, or lets it continue. */
+    void setPaused(boolean paused) {
+        isPaused = paused;
+    }
+
     /** Advances the clock to {@code realNow}, by the maximum step at most. Called by one thread. */
     void tick(long realNow) {
-        long elapsed = Math.min(realNow - lastReal, maxStepNanos);
+        long elapsed = isPaused ? 0 : Math.min(realNow - lastReal, maxStepNanos);
         lastReal = realNow;
         long next = now + elapsed;
         now = next;

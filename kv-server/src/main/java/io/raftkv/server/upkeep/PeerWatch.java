@@ -69,13 +69,22 @@ public final class PeerWatch implements Runnable {
         try {
             for (long looks = 0; !Thread.currentThread().isInterrupted(); looks++) {
                 Thread.sleep(looks < FIRST_LOOKS ? BETWEEN_FIRST_LOOKS : BETWEEN_LOOKS);
-                look();
+                if (clockRuns()) {
+                    look();
+                }
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } finally {
             peers.values().forEach(peer -> peer.probe.close());
         }
+    }
+
+    /** Servers that wait for a debugger stop their clock, and no probe may reach their breakpoints. */
+    private boolean clockRuns() throws InterruptedException {
+        long before = clock.getAsLong();
+        Thread.sleep(10);
+        return clock.getAsLong() != before;
     }
 
     private void look() {

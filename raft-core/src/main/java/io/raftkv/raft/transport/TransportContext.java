@@ -47,7 +47,8 @@ record TransportContext(
     /** Half of the interval, so that a peer whose ping comes early is not refused. */
     private static final Duration MIN_PING_INTERVAL = Duration.ofSeconds(5);
 
-    static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+    /** The property is for servers in a debugger, which answer no ping at a breakpoint. */
+    static final Duration PING_TIMEOUT = Duration.ofSeconds(Long.getLong("raftkv.peer-ping-timeout-seconds", 5));
 
     /** The settings of both ends of a connection between peers. */
     ConnectionSettings connectionSettings() {

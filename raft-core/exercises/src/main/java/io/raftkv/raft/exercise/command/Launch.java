@@ -63,7 +63,7 @@ final class Launch {
             throw new Unusable(
                     "with --plain, a restarted server would run the project's core and not yours; leave it out");
         }
-        if (!arguments.contains("--in-process")) {
+        if (arguments.stream().noneMatch(argument -> argument.matches("--in-process|--debug(=.*)?"))) {
             String page = ExplorerPage.of("", folder.exercise().codeOf(core));
             all.addFirst("--page=" + folder.writeResult("live.html", page));
         }
