@@ -164,6 +164,13 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
 
     @Override
     public synchronized void save(DataOutput out) throws IOException {
+        if (lastSession > 0) { // until then, a server without sessions may receive this snapshot
+            saveSessions(out);
+        }
+        state.save(out);
+    }
+
+    private void saveSessions(DataOutput out) throws IOException {
         out.writeLong(SessionFormat.MAGIC);
         out.writeLong(lastSession);
         out.writeInt(clients.size());
@@ -179,7 +186,6 @@ public final class ClientSessions implements State<ByteBuffer>, Queryable<ByteBu
                 out.write(result.getValue());
             }
         }
-        state.save(out);
     }
 
     @Override

@@ -26,6 +26,17 @@ class ClientSessionsTest {
     private ClientSessions sessions = new ClientSessions(sum);
 
     @Test
+    void snapshotHasTheFormatOfTheBareStateUntilASessionBegins() throws IOException {
+        var unused = sessions.apply(bytes(5));
+        assertThat(saved(sessions)).isEqualTo(saved(sum));
+
+        long session = register();
+        var unusedReply = send(new Request(Kind.CLOSE, session, NONCE, 0, 0, ByteBuffer.allocate(0)));
+        restart(saved(sessions));
+        assertThat(register()).isGreaterThan(session);
+    }
+
+    @Test
     void repeatedCommandGetsItsFirstResultAndIsNotAppliedAgain() {
         long session = register();
         var unused = add(session, 1, 0);
