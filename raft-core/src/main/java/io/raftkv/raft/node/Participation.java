@@ -78,6 +78,7 @@ final class Participation implements Transport.Introductions {
     private long leader;
 
     private volatile boolean hasBegun;
+    private volatile Configuration latestConfiguration = Configuration.NONE;
 
     /** The index of the last configuration whose members were compared. This and the next fields belong to the loop. */
     private long observed = -1;
@@ -171,6 +172,7 @@ final class Participation implements Transport.Introductions {
      * @param latest the latest configuration, which only counts if it is committed
      */
     void observe(ConfigurationEntry latest, long commitIndex) {
+        latestConfiguration = latest.configuration();
         if (latest.index() == observed || latest.index() > commitIndex) {
             return;
         }
@@ -248,6 +250,23 @@ final class Participation implements Transport.Introductions {
         boolean isNews = !nonces().keySet().containsAll(nonces.keySet());
         if (hasBegun && isNews && !Transport.Introductions.conflict(nonces(), nonces)) {
             writer.accept(new LogWriter.Job.NoteParticipants(list -> list.addNonces(nonces)));
+        }
+    }
+
+    /**
+     * Another nonce for this server's own id proves that it has created the peer's cluster, too, with another disk. As the
+     * only member here, it would acknowledge writes that the other cluster lacks. A server with peers keeps running, because
+     * neither side can tell which is the original.
+     */
+    @Override
+    public void hearConflict(long peer, Map<Long, Long> theirs) {
+        Long own = nonces().get(self);
+        boolean isDuplicate = own != null && !own.equals(theirs.getOrDefault(self, own));
+        if (isDuplicate && latestConfiguration.members().size() == 1) {
+            onFailure.accept(StorageException.lostData("server " + Long.toHexString(self)
+                    + " is alone in its cluster, but server " + Long.toHexString(peer)
+                    + " knows it from another bootstrap or recovery with other data. Keep its directory if you need"
+                    + " the writes that only it has"));
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.Identity;
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.raft.transport.Transport;
+import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 
@@ -30,7 +31,8 @@ public final class RecoverCluster {
 
     /**
      * Applies the whole log of the {@linkplain #best best} survivor, and writes the data of the new servers. Start them
-     * with {@code configuration} when this has returned. If it fails, begin again with empty directories.
+     * with {@code configuration} when this has returned. If it fails, begin again with empty directories. Servers from
+     * two calls refuse each other, even if they have the same ids.
      *
      * @param servers all members of the configuration
      * @return the survivor whose data they have
@@ -54,7 +56,8 @@ public final class RecoverCluster {
         }
         var best = best(survivors);
         best.applyAll(index -> {});
-        servers.forEach(server -> best.copyTo(server, configuration));
+        long nonce = new SecureRandom().nextLong();
+        servers.forEach(server -> best.copyTo(server, configuration, nonce));
         return best;
     }
 

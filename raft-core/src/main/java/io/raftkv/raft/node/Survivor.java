@@ -15,6 +15,7 @@ import io.raftkv.raft.storage.StorageOptions;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /** The data of a stopped server whose cluster has lost its majority; see {@link RecoverCluster}. For use by one thread. */
@@ -170,7 +171,7 @@ public final class Survivor implements AutoCloseable {
     }
 
     /** Gives the state to a new server, and lets its log begin after that. */
-    void copyTo(RecoverCluster.NewServer server, Configuration configuration) {
+    void copyTo(RecoverCluster.NewServer server, Configuration configuration, long nonce) {
         if (server.stateMachine().appliedIndex() != 0) {
             throw new IllegalArgumentException("the state machine of the new " + server.identity() + " is not empty");
         }
@@ -183,10 +184,11 @@ public final class Survivor implements AutoCloseable {
             server.stateMachine().install(appliedIndex);
         }
         RaftStorage.bootstrap(server.disk(), server.identity(), start);
-        // Servers with data draw no nonces. This differs from the hash that a later bootstrap of empty servers would
-        // have.
+        // Servers with data draw no nonces at their first start.
+        var nonces = new TreeMap<>(Map.of(Participants.INITIAL_VOTERS, nonce));
+        configuration.members().forEach(member -> nonces.put(member, nonce));
         try (var created = RaftStorage.open(server.disk(), server.identity(), WITHOUT_PREALLOCATION)) {
-            created.participants().addNonces(Map.of(Participants.INITIAL_VOTERS, 0L));
+            created.participants().addNonces(nonces);
         }
     }
 

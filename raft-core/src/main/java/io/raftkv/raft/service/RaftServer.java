@@ -141,7 +141,8 @@ public final class RaftServer implements AutoCloseable {
 
         /**
          * Forms a new cluster with these servers, each of which must be given the same list. A server that has data uses
-         * the members in its log.
+         * the members in its log. One without data that is alone in the list first listens for 2 s, and refuses to start if
+         * a member of its cluster connects.
          *
          * @param addresses by id, including this server
          * @throws IllegalArgumentException if an address is invalid, or this server is not in the list with its address
@@ -279,6 +280,7 @@ public final class RaftServer implements AutoCloseable {
                     }
                     var server = new RecoverCluster.NewServer(
                             disk, identity, new InMemoryStateMachine<>(disk, withSessions(states.get())));
+                    checkNewServer();
                     RecoverCluster.run(opened, members, List.of(server));
                 } finally {
                     opened.forEach(Survivor::close);
@@ -314,29 +316,34 @@ public final class RaftServer implements AutoCloseable {
             }
             long id = identity.serverId();
             var config = node.apply(RaftNodeConfig.of(identity.clusterId(), raft.apply(RaftConfig.of(id, members))));
-            var listen = listenAddress.isUnresolved()
-                    ? new InetSocketAddress(listenAddress.getHostString(), listenAddress.getPort())
-                    : listenAddress;
-            var network =
-                    transport.apply(GrpcTransportConfig.of(identity.clusterId(), GROUP, id, List.of(listen), Map.of())
-                            .withSecurity(security)
-                            .withServices(servesClients ? List.of(service.limited()) : List.of()));
             var meters = registry == null ? new CompositeMeterRegistry() : registry; // an empty one records nothing
             var disk = NioDisk.open(directory);
             if (Identity.of(disk).isEmpty()) {
                 checkNewServer();
             }
-            var environment = new SystemEnvironment("raft-" + id, disk, new GrpcTransport(network, meters));
+            var environment = new SystemEnvironment("raft-" + id, disk, new GrpcTransport(network(service), meters));
             RaftNode<R> started = RaftNode.start(config, environment, stateMachine.apply(disk), meters);
             started.completeOn(Thread::startVirtualThread);
             listeners.forEach(started::addListener);
             return started;
         }
 
+        private GrpcTransportConfig network(ClientService service) {
+            var listen = listenAddress.isUnresolved()
+                    ? new InetSocketAddress(listenAddress.getHostString(), listenAddress.getPort())
+                    : listenAddress;
+            long id = identity.serverId();
+            return transport.apply(GrpcTransportConfig.of(identity.clusterId(), GROUP, id, List.of(listen), Map.of())
+                    .withSecurity(security)
+                    .withServices(servesClients ? List.of(service.limited()) : List.of()));
+        }
+
         /** Once the node has started, the directory belongs to these ids and members, even if they are wrong. */
         private void checkNewServer() {
             if (!contacts.isEmpty()) {
                 askCluster(client -> client.status().thenApply(status -> isMember(status.configuration())));
+            } else if (members.members().size() == 1) {
+                ExistingCluster.requireNone(network(new ClientService(identity.clusterId())));
             } else if (Set.copyOf(members.addresses().values()).size()
                     < members.addresses().size()) {
                 throw new IllegalArgumentException(

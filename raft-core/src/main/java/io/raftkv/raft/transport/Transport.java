@@ -76,6 +76,9 @@ public interface Transport extends AutoCloseable {
         /** A peer has told its {@link #nonces}, when it connected or accepted a connection. */
         default void hearNonces(Map<Long, Long> nonces) {}
 
+        /** A peer that has connected to this server was refused, because its {@link #nonces} conflict. */
+        default void hearConflict(long peer, Map<Long, Long> nonces) {}
+
         /** Whether a member has two different {@link #nonces}, which proves that there were two bootstraps under the same ids. */
         static boolean conflict(Map<Long, Long> some, Map<Long, Long> others) {
             return some.entrySet().stream()

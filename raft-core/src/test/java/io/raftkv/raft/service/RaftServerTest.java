@@ -32,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,12 +45,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real servers and clients on loopback. */
 class RaftServerTest {
@@ -285,6 +290,36 @@ class RaftServerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"bootstrap", "recover"})
+    @Tag("slow")
+    void firstServerThatLosesItsDiskDoesNotContinueAsASecondCluster(String call) throws IOException {
+        startAlone();
+        var unused = servers.get(1L).propose(bytes(5)).join();
+        servers.get(1L).close();
+        Function<RaftServer.Builder, RaftServer> create = first -> call.equals("recover")
+                ? first.recover(Sum::new, directory.resolve("7-1"))
+                : first.bootstrap(address(1)).start(new Sum());
+        servers.put(1L, create.apply(builder(8, 1)));
+        var second = builder(8, 2).join(address(1));
+        servers.put(2L, second.start(new Sum()));
+        var unusedSum = servers.get(2L).propose(bytes(1)).join();
+        servers.get(1L).close();
+        Files.move(directory.resolve("8-1"), directory.resolve("lost"));
+
+        var listensLong =
+                builder(8, 1).configureTransport(network -> network.withBackoff(network.minBackoff(), PATIENCE));
+        assertThatThrownBy(() -> create.apply(listensLong)).hasMessageContaining("its cluster exists: server 2");
+
+        servers.get(2L).close();
+        servers.put(1L, create.apply(builder(8, 1))); // nobody can tell it
+        servers.put(2L, second.start(new Sum()));
+        var failure = servers.get(1L).node().failure().toCompletableFuture();
+        await().until(failure::isDone);
+        assertThatThrownBy(servers.get(1L).node().read()::join).hasMessageContaining("another bootstrap or recovery");
+        assertThat(servers.get(2L).node().failure().toCompletableFuture()).isNotDone();
+    }
+
     @Test
     void mistakesOfAClientAreNamedAndStopNoServer() {
         startAlone();
@@ -437,6 +472,7 @@ class RaftServerTest {
     private RaftServer.Builder builder(long cluster, long id) {
         return RaftServer.builder(cluster, id, address(id), directory.resolve(cluster + "-" + id))
                 .configureRaft(raft -> raft.withTimers(Duration.ofMillis(500), Duration.ofMillis(50)))
+                .configureTransport(network -> network.withBackoff(network.minBackoff(), Duration.ofMillis(200)))
                 .security(security)
                 .serveClients();
     }
