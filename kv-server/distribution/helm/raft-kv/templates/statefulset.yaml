@@ -58,8 +58,7 @@ spec:
             - --initial-advertise-peer-urls={{ include "raft-kv.peerUrl" (list $ (print $name "-0")) }}
             - --initial-cluster={{ $name }}-0={{ include "raft-kv.peerUrl" (list $ (print $name "-0")) }}
             - --initial-cluster-token={{ $name }}.{{ $.Release.Namespace }}
-            - --bump-revision=1000000000
-            - --mark-compacted
+            - --raise-revision
           resources: {{- include "raft-kv.resources" $ | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /data }

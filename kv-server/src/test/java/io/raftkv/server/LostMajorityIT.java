@@ -2,6 +2,7 @@ package io.raftkv.server;
 
 import static io.raftkv.server.OperatedCluster.kvutl;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftkv.client.Credentials;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -150,6 +152,55 @@ class LostMajorityIT {
     }
 
     @Test
+    void forceIsRefusedWhileAnotherMemberWithDataRuns() {
+        cluster.start(1, 2, 3);
+        cluster.stop(1);
+        await().untilAsserted(() -> cluster.kvctl(2, "put missed yes").ok());
+        cluster.stop(3);
+
+        assertThatThrownBy(() -> cluster.startWith(1, "--force-new-cluster"))
+                .hasMessageContainingAll(cluster.peerUrl(2), "start without the flag");
+
+        cluster.start(1);
+        await().untilAsserted(
+                        () -> assertThat(cluster.kvctl(1, "get missed").ok()).contains("yes"));
+    }
+
+    @Test
+    void forgottenForceFlagDoesNotSplitARestoredCluster() {
+        String members = "n1=%s,n2=%s,n3=%s".formatted(cluster.peerUrl(1), cluster.peerUrl(2), cluster.peerUrl(3));
+        for (int member = 1; member <= 2; member++) {
+            kvutl("recover %s --name=n%d --initial-advertise-peer-urls=%s --data-dir=%s --initial-cluster=%s"
+                            .formatted(
+                                    images.resolve("n1"),
+                                    member,
+                                    cluster.peerUrl(member),
+                                    cluster.data(member),
+                                    members))
+                    .ok();
+        }
+        var first = CompletableFuture.runAsync(
+                () -> cluster.startWith(1, "--force-new-cluster"),
+                task -> Thread.ofPlatform().daemon().start(task));
+        cluster.start(2);
+        first.join();
+
+        assertThat(cluster.server(1).identity().clusterId())
+                .isEqualTo(cluster.server(2).identity().clusterId());
+    }
+
+    @Test
+    void directoryOfAnInterruptedRecoveryIsRefused() throws IOException {
+        Files.createDirectories(cluster.data(1).resolve("recovering/backup"));
+
+        for (String flag :
+                List.of("--force-new-cluster=false", "--force-new-cluster", "--initial-cluster-state=auto")) {
+            assertThatThrownBy(() -> cluster.startWith(1, flag))
+                    .hasMessageContaining("delete the directory and recover again");
+        }
+    }
+
+    @Test
     void memberWithoutALeaderSavesItsWholeLogAndSaysThatItMayBeStale() throws IOException {
         copySurvivor(cluster.data(1));
         DirectoryTree.delete(cluster.data(1).resolve("store")); // as if it had never been flushed
@@ -177,6 +228,9 @@ class LostMajorityIT {
                 assertThat(client.get(Get.of(KeyRange.prefix("k"))).count())
                         .as(keyspace)
                         .isEqualTo(WRITES);
+                assertThatThrownBy(() -> client.get(Get.of("k1").atRevision(1_000_000)))
+                        .as("a revision that only the lost members had")
+                        .hasMessageContaining("compacted");
             }
         }
         assertThat(cluster.kvctl(1, "--keyspace=events get k1").failed()).contains("user name is empty");

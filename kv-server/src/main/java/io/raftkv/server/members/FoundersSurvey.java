@@ -76,7 +76,7 @@ public record FoundersSurvey(ServerConfig config, PeerClient peers, ClusterIdent
                     url + " is forming cluster " + theirs + ", but this server is forming cluster "
                             + identity.hexClusterId()
                             + "; "
-                            + (isRestored ? "the restored backup, --bump-revision, " : "")
+                            + (isRestored ? "the restored backup, --bump-revision, --restore-time, " : "")
                             + "--initial-cluster and --initial-cluster-token must be the same on all initial members"
                             + (isRestored ? "" : ". After a restore, check --data-dir, which has no data here"));
         }

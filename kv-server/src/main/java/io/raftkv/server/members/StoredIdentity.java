@@ -37,4 +37,10 @@ public final class StoredIdentity {
                 ? Participants.noncesOn(NioDisk.open(raft), new Identity(owner.clusterId(), owner.memberId()))
                 : Map.of();
     }
+
+    /** Whether the data comes from a backup, and its server has not taken part in the new cluster yet. */
+    public static boolean isFreshlyRestored(Path dataDir) {
+        var content = new MemberFile(dataDir).read();
+        return content != null && content.isRestored();
+    }
 }

@@ -9,22 +9,28 @@ import io.raftkv.server.backup.restore.StoreRestore;
 import io.raftkv.server.config.InitialMember;
 import io.raftkv.server.config.ServerConfig;
 import io.raftkv.server.config.StartRefusedException;
+import io.raftkv.server.config.Url;
 import io.raftkv.server.members.Bootstrap;
 import io.raftkv.server.members.ClusterIdentity;
 import io.raftkv.server.members.PeerClient;
 import io.raftkv.server.members.PeerUrls;
 import io.raftkv.server.members.StoredIdentity;
+import io.raftkv.server.proto.MembersAnswer;
 import io.raftkv.server.store.rocksdb.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +72,11 @@ public final class ForcedCluster {
 
     private void prepare(PeerClient peers, Consumer<String> progress) throws BackupException, IOException {
         finishReplacement();
+        if (Files.exists(dataDir.resolve("recovering")) && Files.notExists(dataDir.resolve("member"))) {
+            throw new StartRefusedException(
+                    "data directory " + dataDir + " is incomplete, because 'kvutl recover' is still"
+                            + " writing it or was interrupted: wait for it, or delete the directory and recover again");
+        }
         if (!config.cluster().isForced()) {
             if (Files.exists(marker)) {
                 Files.delete(marker);
@@ -83,23 +94,43 @@ public final class ForcedCluster {
                     "ignoring --force-new-cluster, because the data directory is empty; remove the flag dataDir={}",
                     dataDir);
             mark();
-        } else if (hasMajority(owner, peers)) {
+        } else if (StoredIdentity.isFreshlyRestored(dataDir)) {
+            LOG.warn(
+                    "ignoring --force-new-cluster, because the restore has already made a new cluster; remove the flag");
+            mark();
+        } else if (!runningMembers(owner, peers::confirmedSurvey).isEmpty()) {
             LOG.warn("ignoring --force-new-cluster, because a majority of the cluster is running; remove the flag");
             mark();
         } else {
+            requireOthersStopped(owner, peers);
             recover(owner, progress);
             finishReplacement();
         }
     }
 
-    /** A majority that has lost its data and bootstrapped again does not count. */
-    private boolean hasMajority(ClusterIdentity owner, PeerClient peers) throws IOException {
+    /** In some keyspace, any other member may have acknowledged writes that this one lacks. */
+    private void requireOthersStopped(ClusterIdentity owner, PeerClient peers) throws BackupException, IOException {
+        var running = runningMembers(owner, peers::survey);
+        if (!running.isEmpty()) {
+            throw new BackupException(
+                    "other members are running at " + running + ", and may have writes that this one lacks."
+                            + " If they and this one are a majority, start without the flag. Otherwise stop them, and run"
+                            + " 'kvutl recover' on all data directories; or stop them and repeat this start, which gives their writes up");
+        }
+    }
+
+    /** The members that answer. Those that have lost their data do not count, even if they have bootstrapped again. */
+    private List<Url> runningMembers(ClusterIdentity owner, Function<Set<Url>, Map<Url, MembersAnswer>> survey)
+            throws IOException {
         var nonces = StoredIdentity.nonces(dataDir, owner);
         var others = PeerUrls.except(owner.memberId(), owner.addresses());
         config.cluster().members().forEach(member -> others.add(member.peerUrl()));
-        return peers.confirmedSurvey(others).values().stream()
-                .anyMatch(answer -> answer.getClusterId() == owner.clusterId()
-                        && !Introductions.conflict(nonces, answer.getNoncesMap()));
+        var answers = survey.apply(others);
+        answers.values()
+                .removeIf(answer -> answer.getClusterId() != owner.clusterId()
+                        || answer.getFounding()
+                        || Introductions.conflict(nonces, answer.getNoncesMap()));
+        return List.copyOf(answers.keySet());
     }
 
     private void recover(ClusterIdentity owner, Consumer<String> progress) throws BackupException, IOException {
@@ -116,7 +147,7 @@ public final class ForcedCluster {
         var target = new Restore(
                 dataDir,
                 Restore.DigestPolicy.REQUIRED,
-                new StoreRestore(StoreRestore.AuthPolicy.KEPT, 0),
+                StoreRestore.aboveAllRevisions(StoreRestore.AuthPolicy.KEPT, Instant.now()),
                 own,
                 List.of(own),
                 config.cluster().token(),

@@ -158,7 +158,7 @@ record Availability(ClusterFacts facts, Consumer<Finding> findings) {
                         + " voters are down or have no data: "
                         + lost.stream().map(member -> facts.name(member.id())).collect(Collectors.joining(", ")),
                 "start them. If their data is lost for good, first keep their servers stopped, which could form a new, empty cluster."
-                        + " Then stop the others and run 'kvutl recover' on their data directories; or restart only "
+                        + " Then stop the others. Run 'kvutl recover' on their data directories, or restart only "
                         + facts.name(best) + ", which has applied most, with --force-new-cluster");
     }
 

@@ -8,6 +8,9 @@ import io.raftkv.server.config.Url;
 import io.raftkv.server.mvcc.Revision;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -63,6 +66,21 @@ final class NewMemberFlags {
     private boolean markCompacted;
 
     @Option(
+            names = "--raise-revision",
+            description =
+                    "Raise the revision above all that clients may have seen, also after"
+                            + " earlier restores, and compact up to it. For one member, recover does so unless you give --bump-revision.")
+    private boolean raisesRevision;
+
+    @Option(
+            names = "--restore-time",
+            paramLabel = "TIME",
+            description =
+                    "For --raise-revision with several members: one time for all, after the old cluster has stopped,"
+                            + " as 'date -u +%%FT%%TZ' prints it.")
+    private @Nullable Instant time;
+
+    @Option(
             names = "--without-auth",
             description =
                     "Do not restore the users and roles of default. Everyone who can reach the new cluster can then"
@@ -88,9 +106,31 @@ final class NewMemberFlags {
             throw new StartRefusedException("--initial-cluster does not contain " + own
                     + ", which are --name and --initial-advertise-peer-urls of this member");
         }
-        var store = new StoreRestore(
-                withoutAuth ? StoreRestore.AuthPolicy.DROPPED : StoreRestore.AuthPolicy.KEPT, addedRevisions);
+        var store = store(members.size() == 1, command);
         return new Restore(source, digestPolicy, store, own, members, token, directory(), command.getErr()::println);
+    }
+
+    private StoreRestore store(boolean isOnlyMember, CommandLine command) {
+        boolean hasBump = command.getParseResult().hasMatchedOption("--bump-revision");
+        var now = Instant.now();
+        if (raisesRevision && hasBump) {
+            throw new ParameterException(command, "give either --raise-revision or --bump-revision");
+        }
+        if (raisesRevision && !isOnlyMember && time == null) {
+            throw new ParameterException(
+                    command,
+                    "with --raise-revision, the revision would differ between the members; give all"
+                            + " the same time, such as --restore-time=" + now.truncatedTo(ChronoUnit.SECONDS));
+        }
+        if (time != null && (!raisesRevision || Duration.between(time, now).toDays() != 0)) {
+            throw new ParameterException(
+                    command, "--restore-time needs --raise-revision, and must be within a day of now");
+        }
+        boolean isDefault = command.getCommand() instanceof RecoverCommand && isOnlyMember && !hasBump;
+        var auth = withoutAuth ? StoreRestore.AuthPolicy.DROPPED : StoreRestore.AuthPolicy.KEPT;
+        return raisesRevision || isDefault
+                ? StoreRestore.aboveAllRevisions(auth, time == null ? now : time)
+                : new StoreRestore(auth, addedRevisions);
     }
 
     Path directory() {

@@ -159,7 +159,8 @@ public record Restore(
     }
 
     private Result write(Path first, List<BackupCatalog.Entry> listed, String data) throws BackupException {
-        var identity = ClusterIdentity.restored(own, members, token, data + "+" + store.addedRevisions());
+        var identity = ClusterIdentity.restored(
+                own, members, token, data + "+" + (store.addedRevisions() + store.revisionFloor()));
         var catalog = place(listed, identity);
         boolean isComplete = false;
         try {
@@ -215,7 +216,7 @@ public record Restore(
         if (!catalog.isUsed()) {
             return;
         }
-        var withUsers = new StoreRestore(StoreRestore.AuthPolicy.KEPT, store.addedRevisions());
+        var withUsers = new StoreRestore(StoreRestore.AuthPolicy.KEPT, store.addedRevisions(), store.revisionFloor());
         var host = new StoppedHost(
                 NioDisk.open(dataDir.resolve("keyspaces/raft")), identity.clusterId(), identity.memberId());
         host.settleJournal();

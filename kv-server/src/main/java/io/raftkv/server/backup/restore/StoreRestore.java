@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,8 +35,12 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param authPolicy whether to restore the users and roles
  * @param addedRevisions how far the revision is raised; if it is, all earlier revisions are compacted
+ * @param revisionFloor if the snapshot's revision is lower, it is raised to this one instead; 0 for none
  */
-public record StoreRestore(AuthPolicy authPolicy, long addedRevisions) {
+public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revisionFloor) {
+    /** Added if the clock is behind the revision. */
+    private static final long FALLBACK_BUMP = 1_000_000_000;
+
     private static final long TERM = 1;
     private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
 
@@ -57,6 +63,20 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions) {
      * @param left what was not restored, in words
      */
     public record Result(long revision, long leases, List<String> left) {}
+
+    /** Without a floor. */
+    public StoreRestore(AuthPolicy authPolicy, long addedRevisions) {
+        this(authPolicy, addedRevisions, 0);
+    }
+
+    /**
+     * Raises the revision to the microseconds since 1970. No cluster makes a million revisions a second, so that is above
+     * every revision that a client has seen, even after an earlier restore of this kind. It stays below 2^53, so JavaScript
+     * reads it exactly.
+     */
+    public static StoreRestore aboveAllRevisions(AuthPolicy authPolicy, Instant now) {
+        return new StoreRestore(authPolicy, FALLBACK_BUMP, ChronoUnit.MICROS.between(Instant.EPOCH, now));
+    }
 
     /** Where the log of a restored store begins. */
     public static SnapshotMetadata logStart(Configuration founders) {
@@ -101,7 +121,7 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions) {
             store.add(catalog);
             long leases = fill(store, database);
             if (addedRevisions > 0) {
-                compacted = store.revision() + addedRevisions;
+                compacted = store.revision() < revisionFloor ? revisionFloor : store.revision() + addedRevisions;
                 store.raise(compacted);
             }
             store.finish(compacted, ClusterIdentity.RESTORED_INDEX);

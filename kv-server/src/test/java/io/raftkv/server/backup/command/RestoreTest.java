@@ -15,6 +15,7 @@ import io.raftkv.server.bbolt.BoltReader;
 import io.raftkv.server.bbolt.DamagedFileException;
 import io.raftkv.server.bbolt.Entries;
 import io.raftkv.server.catalog.Catalog;
+import io.raftkv.server.members.StoredIdentity;
 import io.raftkv.server.mvcc.KvException;
 import io.raftkv.server.mvcc.ResponseLimit;
 import io.raftkv.server.rights.Caller;
@@ -28,8 +29,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -101,6 +104,69 @@ class RestoreTest {
             assertThat(Files.readAllBytes(TestSnapshots.save(opened, directory.resolve("again"))).length)
                     .isEqualTo(Files.readAllBytes(file).length);
         }
+    }
+
+    @Test
+    void secondRestoreOfABackupHasAHigherRevisionAndAnotherClusterId() throws IOException, KvException {
+        var file = TestSnapshots.save(TestSnapshots.store(100), directory.resolve("file"));
+        long seen = 1_000_000_000_000L;
+        var clusters = new HashSet<Long>();
+        for (var target : List.of(directory.resolve("first"), directory.resolve("second"))) {
+            assertThat(kvutl("snapshot", "restore", file, "--data-dir", target, "--raise-revision"))
+                    .isZero();
+            clusters.add(StoredIdentity.of(target).clusterId());
+            try (var rocks = RocksStore.open(target.resolve("store"))) {
+                long revision = new MvccStore(rocks).state().revision();
+                assertThat(revision).isStrictlyBetween(seen, 1L << 53);
+                seen = revision + 100;
+            }
+        }
+        assertThat(clusters).hasSize(2);
+
+        assertThat(kvutl(
+                        "snapshot",
+                        "restore",
+                        file,
+                        "--data-dir",
+                        restored(),
+                        "--raise-revision",
+                        "--initial-cluster=default=http://localhost:2380,b=http://localhost:2381"))
+                .isEqualTo(USAGE);
+        assertThat(error()).contains("would differ between the members");
+    }
+
+    @Test
+    void membersThatAreRestoredWithOneTimeBelongToOneCluster() throws IOException, KvException {
+        var file = TestSnapshots.save(TestSnapshots.store(100), directory.resolve("file"));
+        var time = Instant.now();
+        for (String name : List.of("a", "b")) {
+            assertThat(kvutl(
+                            "snapshot",
+                            "restore",
+                            file,
+                            "--data-dir",
+                            directory.resolve(name),
+                            "--name",
+                            name,
+                            "--initial-advertise-peer-urls=http://" + name + ":1",
+                            "--initial-cluster=a=http://a:1,b=http://b:1",
+                            "--raise-revision",
+                            "--restore-time=" + time))
+                    .isZero();
+        }
+        assertThat(StoredIdentity.of(directory.resolve("a")).clusterId())
+                .isEqualTo(StoredIdentity.of(directory.resolve("b")).clusterId());
+
+        assertThat(kvutl(
+                        "snapshot",
+                        "restore",
+                        file,
+                        "--data-dir",
+                        restored(),
+                        "--raise-revision",
+                        "--restore-time=2020-01-01T00:00:00Z"))
+                .isEqualTo(USAGE);
+        assertThat(error()).contains("within a day");
     }
 
     @Test
