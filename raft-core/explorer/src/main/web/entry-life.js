@@ -40,7 +40,7 @@ class EntryLife {
         const found = [];
         const add = (rule, who = server.id, isLost = false) => {
             if (![...this.steps, ...found].some(step => step.rule === rule && step.who === who && step.isLost === isLost)) {
-                found.push({life: this, rule, who, isLost, server: server.id, now: line.now});
+                found.push({life: this, rule, who, isLost, server: server.id, term: server.term, now: line.now});
             }
         };
         const writes = kind => (line.effects.writes ?? []).filter(write => write.kind.endsWith(kind));
@@ -70,8 +70,11 @@ class EntryLife {
 
     /** The outcome so far, in a sentence. {@code committed} is the entry that is committed at the same index, if one is known. */
     outcome(committed) {
-        if (this.has("COMMIT")) {
-            return "Committed: a majority has it on disk, so every later leader has it, too.";
+        const commit = this.steps.find(step => step.rule === "COMMIT");
+        if (commit) {
+            return commit.term === this.entry.term
+                ? "Committed: a majority has acknowledged it to the leader of its own term."
+                : `Committed only with a later entry of term ${commit.term}: a leader counts replicas only for its own term (P Figure 8).`;
         } else if (committed && committed.term !== this.entry.term) {
             return `Never committed: an entry of term ${committed.term} is committed at its index.`;
         }

@@ -99,18 +99,18 @@ class LivePanel {
             fill(this.server, names.map(name => el("option", {"data-key": name}, name)));
         }
         fill(this.keys, live.servers.map(server => this.keysOf(server)));
-        if (live.isFollowing) {
+        if (live.isFollowing && !live.isAimedAt(this.events.querySelector("ol"))) {
             this.showEvents();
         }
     }
 
     keysOf(server) {
         const {pairs = [], count = 0, trouble = ""} = this.live.present.keys[nameOf(server.id)] ?? {};
-        const note = !server.running ? "down" : trouble || (count === 0 ? "no keys" : count > pairs.length && `and ${count - pairs.length} more`);
+        const note = !server.running ? "nothing to show: it is down" : trouble || (count === 0 ? "no keys" : count > 3 && `${count} keys: `);
         return el("p", {data: {server: nameOf(server.id)}},
             el("b", {}, `${nameOf(server.id)} has now `),
-            server.running && pairs.map(([key, value]) => el("span", {class: "pair"}, `${key} = ${value}`)),
-            note && el("span", {class: "quiet"}, note));
+            note && el("span", {class: "quiet"}, note),
+            server.running && pairs.map(([key, value]) => el("span", {class: "pair"}, `${key} = ${value}`)));
     }
 
     /** The latest first. Each leads to its step. */
@@ -138,6 +138,6 @@ class LivePanel {
         const {live} = this;
         return el("li", {"data-key": `item${number}`}, el("button", {
             type: "button", "data-key": `event${number}`, onclick: () => step.life ? live.lifePanel.open(step) : live.pauseAt(step),
-        }, el("b", {}, `${((now - live.recording.origin) / 1e9).toFixed(1)} s`), el("span", {}, text, " ", el("cite", {}, why.rules[step.rule]?.source))));
+        }, el("b", {}, `${((now - live.recording.origin) / 1e9).toFixed(1)} s`), el("span", {}, text, " ", el("cite", {title: "P is the Raft paper, and D is Ongaro's dissertation"}, why.rules[step.rule]?.source))));
     }
 }

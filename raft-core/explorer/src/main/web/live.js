@@ -8,6 +8,9 @@ class Live {
     /** More messages in flight than these would hide the servers. */
     static MOST_FLYING = 16;
 
+    /** How long a reader may take from pointing at something to clicking it, in milliseconds. */
+    static AIMING_TIME = 4000;
+
     constructor(play, player, network) {
         this.play = play;
         this.player = player;
@@ -25,6 +28,7 @@ class Live {
         this.lifePanel = new LifePanel(byId("life"), this);
         this.experiments = new Experiments(byId("task"), play, this);
         document.body.classList.add("live");
+        addEventListener("pointermove", () => this.pointedAt = Date.now());
         const events = new EventSource("events");
         events.onopen = () => this.begin();
         events.onmessage = ({data}) => this.receive(LiveRecording.parse(data));
@@ -100,6 +104,16 @@ class Live {
         }, 30);
     }
 
+    /** Whether a list must stand still, because the reader is about to click in it. It is drawn later. */
+    isAimedAt(list) {
+        const isAimedAt = list?.matches(":hover") && Date.now() - this.pointedAt < Live.AIMING_TIME;
+        if (isAimedAt) {
+            clearTimeout(this.afterAiming);
+            this.afterAiming = setTimeout(() => this.drawSoon(), 250);
+        }
+        return isAimedAt;
+    }
+
     draw() {
         if (this.recording === null) {
             return;
@@ -136,6 +150,7 @@ class Live {
     /** Returns to the present, and to the reader's place in the list of events. */
     resume() {
         this.player.stop();
+        this.pointedAt = 0;
         this.isFollowing = true;
         this.lifePanel.close();
         this.draw();

@@ -97,7 +97,9 @@ function showAll(from, isPassage = false) {
         live?.leavePresent();
     }
     network.show(play.view, isNext ? play.actions[from] : "", duration);
-    logs.show(play.view);
+    if (!isPresent || !live.isAimedAt(logs.root.querySelector("tbody"))) {
+        logs.show(play.view);
+    }
     lesson.show();
     if (!isPresent) {
         why.show(isPassage ? from : null);

@@ -395,7 +395,7 @@ class Recording {
             const last = this.views.length - 1;
             const {title, steps} = this.views[last];
             this.views[last] = this.view({title, steps: [...steps, step]});
-        } else if (step.isFromClient && this.views.at(-1).steps[0]?.isFromClient && !this.views.at(-1).confirmed) {
+        } else if (step.isFromClient && !line.isNotable && this.views.at(-1).steps[0]?.isFromClient && !this.views.at(-1).confirmed) {
             const steps = [...this.views.pop().steps, step];
             this.views.push(this.view({title: `${steps.filter(other => other.isFromClient).length} requests from clients arrive`, steps}));
             this.lastServer = id;

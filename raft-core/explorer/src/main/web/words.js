@@ -80,7 +80,7 @@ function shortName(message) {
             }
             return message.entries.length === 0
                 ? "Heartbeat"
-                : `Append ${message.entries.map(entrySign).join(" ").slice(0, 9)}`;
+                : `Append ${shortText(message.entries.map(entrySign).join(" "), 9)}`;
         case "InstallSnapshot": return "Snapshot";
         case "TimeoutNow": return "Take over";
         default: return message.kind.replace("Forwarded ", "") + answer;

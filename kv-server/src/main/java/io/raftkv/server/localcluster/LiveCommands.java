@@ -200,6 +200,9 @@ final class LiveCommands {
 
     private String control(String verb, String name) throws IOException {
         String server = cluster.targetOf(verb, name).name();
+        if (verb.equals("resume") && paused.contains(server)) {
+            announce(server + " is resumed"); // before its next step
+        }
         String result = cluster.control(verb, server);
         if (verb.equals("pause")) {
             paused.add(server);
@@ -207,9 +210,7 @@ final class LiveCommands {
             return result;
         }
         paused.remove(server);
-        if (verb.equals("resume")) {
-            announce(server + " is resumed");
-        } else {
+        if (!verb.equals("resume")) {
             jumps.remove(server);
             slowMotion.clockWasReset(cluster.member(server));
             killed.remove(server);
@@ -217,6 +218,8 @@ final class LiveCommands {
                 killed.add(server);
                 trace.stopped(server, "is killed");
                 terminal.println(server + " is killed");
+            } else {
+                trace.fault(server + " is started again", network.cuts());
             }
         }
         return result;

@@ -131,8 +131,15 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Scrolls to an element, waits until it is at rest and uncovered, and presses the mouse on it. */
     void click(String selector) throws IOException {
+        double[] aim = pointAt(selector);
+        mouse("mousePressed", aim[0], aim[1]);
+        pause(PRESS_MILLIS);
+        mouse("mouseReleased", aim[0], aim[1]);
+    }
+
+    /** Scrolls to an element, waits until it is at rest and uncovered, and moves the mouse there. Returns x and y. */
+    double[] pointAt(String selector) throws IOException {
         mouse("mouseMoved", 0, 0); // closes what the pointer has opened
         await("""
                 await (async element => {
@@ -148,9 +155,8 @@ final class Browser implements AutoCloseable {
                     return isHit() && String(aim) === before;
                 })(%s)""".formatted(find(selector)));
         double[] aim = GSON.fromJson(evaluate("JSON.stringify(aim)"), double[].class);
-        mouse("mousePressed", aim[0], aim[1]);
-        pause(PRESS_MILLIS);
-        mouse("mouseReleased", aim[0], aim[1]);
+        mouse("mouseMoved", aim[0], aim[1]);
+        return aim;
     }
 
     private void mouse(String type, double x, double y) throws IOException {

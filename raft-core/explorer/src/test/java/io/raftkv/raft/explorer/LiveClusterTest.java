@@ -212,6 +212,19 @@ class LiveClusterTest {
     }
 
     @Test
+    void eventsStandStillWhileTheReaderPointsAtThem() throws IOException {
+        put(slowDown(), "aimed", "at");
+        browser.evaluate("Live.AIMING_TIME = Infinity; ''");
+        browser.pointAt(event("put aimed at"));
+        browser.evaluate("live.command('put', 'n1', 'aimed', 'later')");
+        browser.awaitText("#logs", "put aimed later");
+        assertThat(browser.text(".events")).doesNotContain("put aimed later");
+
+        browser.pointAt("h1");
+        browser.awaitText(".events", "put aimed later");
+    }
+
+    @Test
     void fiveServersAndTheLifeOfAPutFitOnALaptop() throws Exception {
         String data = "--data-dir=" + directory.resolve("five");
         try {
