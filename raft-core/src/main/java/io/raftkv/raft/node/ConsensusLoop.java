@@ -130,7 +130,7 @@ final class ConsensusLoop<R> implements LoopBody, LogWriter.Listener, SnapshotLo
                 raft.configuration(),
                 storage.participants(),
                 removals,
-                () -> status.hasEmptyLog(),
+                () -> status,
                 writer::submit,
                 loop::takeTurn,
                 onFailure);

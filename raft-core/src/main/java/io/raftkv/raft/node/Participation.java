@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +63,7 @@ final class Participation implements Transport.Introductions {
     private final Configuration configuration;
     private final Participants participants;
     private final Removals removals;
-    private final BooleanSupplier hasEmptyLog;
+    private final Supplier<RaftStatus> status;
     private final Consumer<LogWriter.Job> writer;
     private final Runnable onNews;
     private final Consumer<Throwable> onFailure;
@@ -78,7 +78,6 @@ final class Participation implements Transport.Introductions {
     private long leader;
 
     private volatile boolean hasBegun;
-    private volatile Configuration latestConfiguration = Configuration.NONE;
 
     /** The index of the last configuration whose members were compared. This and the next fields belong to the loop. */
     private long observed = -1;
@@ -91,7 +90,7 @@ final class Participation implements Transport.Introductions {
      * Decides for a server with this configuration. A server that has data may take part at once, and so may every
      * server whose transport does not introduce it to others.
      *
-     * @param hasEmptyLog whether this server's log has never had an entry
+     * @param status the latest status of this server
      * @param writer the owner of the storage
      * @param onNews called when a new server may take part, or a peer says that this one was removed
      * @param onFailure called if a new server must not take part
@@ -103,7 +102,7 @@ final class Participation implements Transport.Introductions {
             Configuration configuration,
             Participants participants,
             Removals removals,
-            BooleanSupplier hasEmptyLog,
+            Supplier<RaftStatus> status,
             Consumer<LogWriter.Job> writer,
             Runnable onNews,
             Consumer<Throwable> onFailure) {
@@ -112,7 +111,7 @@ final class Participation implements Transport.Introductions {
         this.configuration = configuration;
         this.participants = participants;
         this.removals = removals;
-        this.hasEmptyLog = hasEmptyLog;
+        this.status = status;
         this.writer = writer;
         this.onNews = onNews;
         this.onFailure = onFailure;
@@ -172,7 +171,6 @@ final class Participation implements Transport.Introductions {
      * @param latest the latest configuration, which only counts if it is committed
      */
     void observe(ConfigurationEntry latest, long commitIndex) {
-        latestConfiguration = latest.configuration();
         if (latest.index() == observed || latest.index() > commitIndex) {
             return;
         }
@@ -223,7 +221,12 @@ final class Participation implements Transport.Introductions {
 
     @Override
     public boolean hasEmptyLog() {
-        return hasEmptyLog.getAsBoolean();
+        return status.get().hasEmptyLog();
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return status.get().leader() != 0;
     }
 
     @Override
@@ -262,11 +265,11 @@ final class Participation implements Transport.Introductions {
     public void hearConflict(long peer, Map<Long, Long> theirs) {
         Long own = nonces().get(self);
         boolean isDuplicate = own != null && !own.equals(theirs.getOrDefault(self, own));
-        if (isDuplicate && latestConfiguration.members().size() == 1) {
+        if (isDuplicate && status.get().configuration().members().size() == 1) {
             onFailure.accept(StorageException.lostData("server " + Long.toHexString(self)
                     + " is alone in its cluster, but server " + Long.toHexString(peer)
-                    + " knows it from another bootstrap or recovery with other data. Keep its directory if you need"
-                    + " the writes that only it has"));
+                    + " knows it from another bootstrap or recovery, which has a leader. If that one is obsolete, stop its"
+                    + " servers and restart this one. Otherwise keep this directory for the writes that only it has"));
         }
     }
 

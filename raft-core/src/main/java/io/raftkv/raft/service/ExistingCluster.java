@@ -48,6 +48,7 @@ final class ExistingCluster implements Transport.Introductions {
         return false;
     }
 
+    /** Never runs {@code then}, because this server must accept no message. */
     @Override
     public void remember(long peer, Runnable then) {
         member.complete(peer);

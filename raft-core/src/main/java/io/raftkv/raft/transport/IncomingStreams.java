@@ -91,7 +91,9 @@ final class IncomingStreams implements ServerCallHandler<byte[], RaftProto.Welco
         if (Transport.Introductions.conflict(
                 introductions().nonces(), first.getHello().getNoncesMap())) {
             refuse(stream, handshake.otherBootstrap(), remote);
-            introductions().hearConflict(peer, first.getHello().getNoncesMap());
+            if (first.getHello().getHasLeader()) {
+                introductions().hearConflict(peer, first.getHello().getNoncesMap());
+            }
             return null;
         }
         if (peers.find(peer) == null && !peers.isClosed() && introductions().wasRemoved(peer)) {

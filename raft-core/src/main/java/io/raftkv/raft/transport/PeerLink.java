@@ -237,7 +237,11 @@ final class PeerLink {
                 .hello(context.config().self(), peer, SendMethod.PROTOCOL_VERSION, lane, ownAddress.get())
                 .toBuilder();
         var own = context.currentIntroductions();
-        hello.getHelloBuilder().setIsNew(own.isNew()).putAllNonces(own.nonces()).setReachedAt(attemptAddress);
+        hello.getHelloBuilder()
+                .setIsNew(own.isNew())
+                .setHasLeader(own.hasLeader())
+                .putAllNonces(own.nonces())
+                .setReachedAt(attemptAddress);
         attempt.start(hello.build());
     }
 

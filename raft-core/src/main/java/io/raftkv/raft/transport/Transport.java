@@ -76,7 +76,12 @@ public interface Transport extends AutoCloseable {
         /** A peer has told its {@link #nonces}, when it connected or accepted a connection. */
         default void hearNonces(Map<Long, Long> nonces) {}
 
-        /** A peer that has connected to this server was refused, because its {@link #nonces} conflict. */
+        /** Whether this server knows a leader. */
+        default boolean hasLeader() {
+            return false;
+        }
+
+        /** A peer that {@linkplain #hasLeader has a leader} was refused, because its {@link #nonces} conflict. */
         default void hearConflict(long peer, Map<Long, Long> nonces) {}
 
         /** Whether a member has two different {@link #nonces}, which proves that there were two bootstraps under the same ids. */

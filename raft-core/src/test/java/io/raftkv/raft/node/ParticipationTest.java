@@ -213,20 +213,30 @@ class ParticipationTest {
         assertThat(participation.nonces()).hasSize(256).containsKey(1L);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 1, 1", "3, 1, 0", "1, 2, 0"})
+    void onlyALoneServerWhoseOwnNonceDiffersFailsAsADuplicate(int voters, long differing, int expectedFailures) {
+        storage.participants().addSelf(Map.of(1L, 10L, 2L, 20L));
+
+        participation(configuration(voters)).hearConflict(2, Map.of(differing, 99L));
+
+        assertThat(failures).hasSize(expectedFailures);
+    }
+
     private static Configuration configuration(int voters) {
         return Configuration.of(LongStream.rangeClosed(1, voters).boxed().toList());
     }
 
     private Participation participation(Configuration configuration) {
+        var raft = new Raft(RaftConfig.of(1, configuration), PersistentState.EMPTY, new SplittableRandom(1), 0);
         return new Participation(
                 new Introducing(),
                 0,
                 1,
                 configuration,
                 storage.participants(),
-                new Removals(
-                        new Raft(RaftConfig.of(1, configuration), PersistentState.EMPTY, new SplittableRandom(1), 0)),
-                () -> true,
+                new Removals(raft),
+                () -> RaftStatus.of(raft, 0),
                 job -> ((LogWriter.Job.NoteParticipants) job).change().accept(storage.participants()),
                 () -> {},
                 failures::add);

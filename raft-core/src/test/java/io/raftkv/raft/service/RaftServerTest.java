@@ -303,18 +303,27 @@ class RaftServerTest {
         servers.put(1L, create.apply(builder(8, 1)));
         var second = builder(8, 2).join(address(1));
         servers.put(2L, second.start(new Sum()));
-        var unusedSum = servers.get(2L).propose(bytes(1)).join();
+        var third = builder(8, 3).join(address(1));
+        servers.put(3L, third.start(new Sum()));
+        await().until(() -> servers.values().stream()
+                .map(server -> server.node().status().configuration())
+                .allMatch(members -> members.voters().size() == 3 && !members.isJoint()));
         servers.get(1L).close();
         Files.move(directory.resolve("8-1"), directory.resolve("lost"));
 
         var listensLong =
                 builder(8, 1).configureTransport(network -> network.withBackoff(network.minBackoff(), PATIENCE));
-        assertThatThrownBy(() -> create.apply(listensLong)).hasMessageContaining("its cluster exists: server 2");
+        assertThatThrownBy(() -> create.apply(listensLong)).hasMessageContaining("its cluster exists");
 
         servers.get(2L).close();
+        servers.get(3L).close();
         servers.put(1L, create.apply(builder(8, 1))); // nobody can tell it
         servers.put(2L, second.start(new Sum()));
         var failure = servers.get(1L).node().failure().toCompletableFuture();
+        await("a peer without a majority stops nobody")
+                .during(Duration.ofSeconds(1))
+                .until(() -> !failure.isDone());
+        servers.put(3L, third.start(new Sum()));
         await().until(failure::isDone);
         assertThatThrownBy(servers.get(1L).node().read()::join).hasMessageContaining("another bootstrap or recovery");
         assertThat(servers.get(2L).node().failure().toCompletableFuture()).isNotDone();
