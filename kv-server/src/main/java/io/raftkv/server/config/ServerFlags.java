@@ -65,7 +65,8 @@ final class ServerFlags {
     private static final Flag FORCE_NEW_CLUSTER = FLAGS.off(
             "--force-new-cluster",
             "After a majority was lost for good: recover everything in this server's logs, in all keyspaces, as a new cluster"
-                    + " with this server as its only member. Has no effect if the last start had this flag, too.");
+                    + " with this server as its only member. Raises the revision, and compacts the history."
+                    + " Has no effect if the last start had this flag, too.");
     private static final Flag REBUILD_DELAY = FLAGS.duration(
             "--rebuild-delay",
             "1m",

@@ -72,7 +72,7 @@ public final class ForcedCluster {
 
     private void prepare(PeerClient peers, Consumer<String> progress) throws BackupException, IOException {
         finishReplacement();
-        if (Files.exists(dataDir.resolve("recovering")) && Files.notExists(dataDir.resolve("member"))) {
+        if (Files.exists(dataDir.resolve(OfflineRecovery.WORK)) && Files.notExists(dataDir.resolve("member"))) {
             throw new StartRefusedException(
                     "data directory " + dataDir + " is incomplete, because 'kvutl recover' is still"
                             + " writing it or was interrupted: wait for it, or delete the directory and recover again");
@@ -96,7 +96,8 @@ public final class ForcedCluster {
             mark();
         } else if (StoredIdentity.isFreshlyRestored(dataDir)) {
             LOG.warn(
-                    "ignoring --force-new-cluster, because the restore has already made a new cluster; remove the flag");
+                    "ignoring --force-new-cluster, because the restore has already made a new cluster; remove the flag."
+                            + " For a cluster of this member alone, use 'kvutl recover' on its directory");
             mark();
         } else if (!runningMembers(owner, peers::confirmedSurvey).isEmpty()) {
             LOG.warn("ignoring --force-new-cluster, because a majority of the cluster is running; remove the flag");
@@ -138,7 +139,7 @@ public final class ForcedCluster {
             throw new BackupException(
                     "the data belongs to " + owner + ", not to " + config.name() + "; check --data-dir and --name");
         }
-        var work = dataDir.resolve("recovering");
+        var work = dataDir.resolve(OfflineRecovery.WORK);
         var own = new InitialMember(config.name(), config.peer().advertise().getFirst());
         Consumer<String> told = line -> {
             LOG.info("forcing a new cluster: {}", line);
@@ -189,7 +190,8 @@ public final class ForcedCluster {
             DirectoryTree.delete(replacing);
             LOG.warn(
                     "this server is the only member of a new cluster; remove --force-new-cluster, and add the other members"
-                            + " with empty data directories formerData={}",
+                            + " with empty data directories. The revision was raised, so restore earlier backups with"
+                            + " --raise-revision formerData={}",
                     dataDir.resolve(former));
         }
     }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Consumer<String> progress) {
 
+    /** The directory in a data directory that has the work in progress. */
+    static final String WORK = "recovering";
+
     /** Only reports. Needs temporary space for a copy of the logs. */
     public void dryRun() throws BackupException {
         recover(Path.of(System.getProperty("java.io.tmpdir")), null);
@@ -61,7 +64,7 @@ public record OfflineRecovery(List<Path> survivors, Consumer<String> report, Con
     public Restore.Result restoreAs(Restore target) throws BackupException {
         requireApart(target.dataDir());
         Restore.requireEmpty(target.dataDir());
-        var work = target.dataDir().resolve("recovering");
+        var work = target.dataDir().resolve(WORK);
         try {
             try {
                 var result = restoreIn(work, target);

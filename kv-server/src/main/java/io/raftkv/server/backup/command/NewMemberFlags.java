@@ -122,9 +122,14 @@ final class NewMemberFlags {
                     "with --raise-revision, the revision would differ between the members; give all"
                             + " the same time, such as --restore-time=" + now.truncatedTo(ChronoUnit.SECONDS));
         }
-        if (time != null && (!raisesRevision || Duration.between(time, now).toDays() != 0)) {
+        if (time != null
+                && (!raisesRevision
+                        || time.isAfter(now.plusSeconds(60))
+                        || time.isBefore(now.minus(Duration.ofDays(1))))) {
             throw new ParameterException(
-                    command, "--restore-time needs --raise-revision, and must be within a day of now");
+                    command,
+                    "--restore-time needs --raise-revision, and must be within a day before now, which is "
+                            + now.truncatedTo(ChronoUnit.SECONDS));
         }
         boolean isDefault = command.getCommand() instanceof RecoverCommand && isOnlyMember && !hasBump;
         var auth = withoutAuth ? StoreRestore.AuthPolicy.DROPPED : StoreRestore.AuthPolicy.KEPT;

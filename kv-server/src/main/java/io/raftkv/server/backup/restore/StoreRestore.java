@@ -120,7 +120,7 @@ public record StoreRestore(AuthPolicy authPolicy, long addedRevisions, long revi
             }
             store.add(catalog);
             long leases = fill(store, database);
-            if (addedRevisions > 0) {
+            if (addedRevisions > 0 || store.revision() < revisionFloor) {
                 compacted = store.revision() < revisionFloor ? revisionFloor : store.revision() + addedRevisions;
                 store.raise(compacted);
             }
