@@ -122,7 +122,8 @@ final class Checks {
             LogEntry entry = written.entry(index);
             figure3.commitsOnce(server.id(), server.raft().currentTerm(), entry);
             if (index == configurations.size()) {
-                configurations.add(after(entry, configurations.getLast()));
+                Configuration before = index == 1 ? server.firstConfiguration() : configurations.getLast();
+                configurations.add(after(entry, before));
             }
         }
         checkedCommitIndex.put(server.id(), commitIndex);
