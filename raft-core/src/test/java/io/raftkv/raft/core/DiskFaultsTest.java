@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ class DiskFaultsTest {
 
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
 
-    @Safety
     @Test
     void rejectionAcknowledgesNothingBecauseItsEntriesMayNotBeDurable() { // P Figure 2, rules for leaders
         Solo leader = Solo.leader();
@@ -24,6 +24,7 @@ class DiskFaultsTest {
         long term = leader.raft().currentTerm();
         leader.receive(new AppendEntriesResponse.Rejected(2, 1, term, 0, 3, new LogPosition(2, term)));
         leader.acknowledge(3, 1);
+        assertThat(leader.raft().log().commitIndex()).as(UNSAFE).isLessThanOrEqualTo(1);
         assertThat(leader.raft().log().commitIndex()).isEqualTo(1);
     }
 

@@ -2,6 +2,7 @@ package io.raftkv.raft.core;
 
 import static io.raftkv.raft.core.AppliedRules.assertApplied;
 import static io.raftkv.raft.core.AppliedRules.assertNotApplied;
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,17 +48,16 @@ class ElectionTest {
         assertThat(voter.onTheWay()).allMatch(m -> ((RequestVoteResponse) m).voteGranted());
     }
 
-    @Safety
     @Test
     void voteIsAnsweredOnlyWhenItIsDurable() {
         var effects =
                 step(follower(), new RequestVote(2, 1, 5, LogPosition.ORIGIN, RequestVote.Reason.ELECTION_TIMEOUT));
+        assertThat(effects.messages()).as(UNSAFE).doesNotContain(new RequestVoteResponse(1, 2, 5, true));
         assertThat(effects.writes()).endsWith(new Effects.Write.TermAndVote(5, 2));
         assertThat(effects.messages()).isEmpty();
         assertThat(effects.messagesWhenDurable()).containsExactly(new RequestVoteResponse(1, 2, 5, true));
     }
 
-    @Safety
     @Test
     void candidateAsksForVotesOnlyWhenItsTermIsDurable() {
         var raft = follower();
@@ -66,6 +66,7 @@ class ElectionTest {
         step(raft, new PreVoteResponse(1, 1, 0, true));
         effects = step(raft, new PreVoteResponse(2, 1, 0, true));
         assertThat(effects.writes()).containsExactly(new Effects.Write.TermAndVote(1, 1));
+        assertThat(effects.messages()).as(UNSAFE).doesNotHaveAnyElementsOfTypes(RequestVote.class);
         assertThat(effects.messages()).isEmpty();
         assertThat(effects.messagesWhenDurable())
                 .filteredOn(RequestVote.class::isInstance)
@@ -97,11 +98,12 @@ class ElectionTest {
                 .isFalse();
     }
 
-    @Safety
     @Test
     void logIsNeverLongEnoughToMakeUpForAnEarlierTerm() { // P 5.4.1
         var longest = new LogPosition(Long.MAX_VALUE / 2, 1);
-        assertThat(longest.isAtLeastAsUpToDateAs(new LogPosition(2, 2))).isFalse();
+        assertThat(longest.isAtLeastAsUpToDateAs(new LogPosition(2, 2)))
+                .as(UNSAFE)
+                .isFalse();
     }
 
     @Test
@@ -305,7 +307,6 @@ class ElectionTest {
         assertThat(cluster.server(leader).currentTerm()).isGreaterThanOrEqualTo(9);
     }
 
-    @Safety
     @Test
     void votesOfAnEarlierTermDoNotCount() {
         var cluster = Cluster.of(5);
@@ -318,6 +319,7 @@ class ElectionTest {
         cluster.give(1, received(new RequestVoteResponse(2, 1, 0, true)));
         cluster.give(1, received(new RequestVoteResponse(3, 1, 0, true)));
         cluster.give(1, received(new RequestVoteResponse(4, 1, 0, true)));
+        assertThat(raft.role()).as(UNSAFE).isNotEqualTo(RoleName.LEADER);
         assertThat(raft.role()).isEqualTo(RoleName.CANDIDATE);
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
@@ -19,7 +20,6 @@ class ForwardingTest {
         assertThat(cluster.server(2).log().commitIndex()).isEqualTo(2);
     }
 
-    @Safety
     @Test
     void forwardedProposalThatArrivesTwiceIsAppendedOnce() { // retried-write-twice
         var cluster = Cluster.of(3);
@@ -28,27 +28,30 @@ class ForwardingTest {
         cluster.give(1, new Input.MessageReceived(forwarded));
         cluster.give(1, new Input.MessageReceived(forwarded));
         cluster.settle();
+        assertThat(cluster.commands(1)).as(UNSAFE).doesNotHaveDuplicates();
         assertThat(cluster.commands(1)).containsExactly("x");
     }
 
-    @Safety
     @Test
     void copyOfAForwardedProposalIsRecognizedAfterLaterOnes() { // D 6.2
+        assertThat(acceptedOf(forwarded(2, 8), forwarded(2, 9), forwarded(2, 8)))
+                .as(UNSAFE)
+                .isLessThanOrEqualTo(2);
         assertThat(acceptedOf(forwarded(2, 8), forwarded(2, 9), forwarded(2, 8)))
                 .isEqualTo(2);
     }
 
-    @Safety
     @Test
     void copyOfAnOldProposalDoesNotMakeALaterOneNewAgain() { // D 6.2
         assertThat(acceptedOf(forwarded(2, 8), forwarded(2, 9), forwarded(2, 8), forwarded(2, 9)))
+                .as(UNSAFE)
                 .isLessThanOrEqualTo(2);
     }
 
-    @Safety
     @Test
     void copyOfAForwardedProposalIsRecognizedAfterItsFollowerHasRestarted() { // D 6.2
         assertThat(acceptedOf(forwarded(2, 8), forwarded(2, (1L << Proposal.RUN_BITS) + 1), forwarded(2, 8)))
+                .as(UNSAFE)
                 .isLessThanOrEqualTo(2);
     }
 

@@ -1,6 +1,7 @@
 package io.raftkv.raft.core;
 
 import static io.raftkv.raft.core.AppliedRules.assertApplied;
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -41,7 +42,6 @@ class JointConsensusTest {
         assertThat(cluster.commands(1)).containsExactly("before");
     }
 
-    @Safety
     @Test
     void jointConfigurationNeedsBothMajorities() {
         var cluster = Cluster.of(3);
@@ -53,6 +53,7 @@ class JointConsensusTest {
         cluster.change(1, change.forced());
         assertThat(cluster.server(1).configuration().isJoint()).isTrue();
         cluster.propose(1, "x");
+        assertThat(cluster.server(1).log().commitIndex()).as(UNSAFE).isLessThanOrEqualTo(1);
         assertThat(cluster.server(1).log().commitIndex()).isEqualTo(1); // all of C_old is not enough
         cluster.heal();
         cluster.advance(Duration.ofMillis(100), 1);
@@ -60,7 +61,6 @@ class JointConsensusTest {
         assertThat(cluster.server(1).configuration().voters()).containsExactly(1L, 4L, 5L);
     }
 
-    @Safety
     @Test
     void majorityOfTheNewVotersAloneCommitsNothing() { // P 6
         var cluster = Cluster.of(3);
@@ -72,10 +72,10 @@ class JointConsensusTest {
         cluster.change(1, change.forced());
 
         assertThat(cluster.server(4).configuration().isJoint()).isTrue();
+        assertThat(cluster.server(1).log().commitIndex()).as(UNSAFE).isLessThanOrEqualTo(1);
         assertThat(cluster.server(1).log().commitIndex()).isEqualTo(1);
     }
 
-    @Safety
     @Test
     void candidateInAJointConfigurationNeedsTheVotesOfBothMajorities() { // P 6
         var joint = Configuration.of(1L, 4L, 5L).jointWith(Configuration.of(1L, 2L, 3L));
@@ -86,6 +86,7 @@ class JointConsensusTest {
         for (long voter : List.of(1L, 4L, 5L)) {
             server.receive(new RequestVoteResponse(voter, 1, 2, true));
         }
+        assertThat(server.raft().role()).as(UNSAFE).isNotEqualTo(RoleName.LEADER);
         assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
         server.receive(new RequestVoteResponse(2, 1, 2, true));
         assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
@@ -106,7 +107,6 @@ class JointConsensusTest {
         assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
     }
 
-    @Safety
     @Test
     void truncationUndoesAllConfigurationsAmongTheDeletedEntries() { // P 6
         var old = Configuration.of(1L, 2L, 3L);
@@ -185,7 +185,6 @@ class JointConsensusTest {
         assertThat(points).isGreaterThan(10);
     }
 
-    @Safety
     @Test
     void configurationIsUndoneWithItsEntry() { // config-survives-truncation
         var cluster = Cluster.of(3);

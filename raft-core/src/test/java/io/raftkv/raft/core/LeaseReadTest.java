@@ -1,6 +1,7 @@
 package io.raftkv.raft.core;
 
 import static io.raftkv.raft.core.AppliedRules.assertApplied;
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -141,7 +142,6 @@ class LeaseReadTest {
         }
     }
 
-    @Safety
     @Test
     void minorityGivesNoLease() {
         var cluster = withLeases(5);
@@ -149,10 +149,9 @@ class LeaseReadTest {
         cluster.isolate(1L, 2L);
         cluster.advance(HEARTBEAT, 1);
         cluster.give(1, new Input.ReadRequested(1));
-        assertThat(cluster.grantedReads(1)).isEmpty();
+        assertThat(cluster.grantedReads(1)).as(UNSAFE).isEmpty();
     }
 
-    @Safety
     @Test
     void newLeaderUsesNoLeaseBeforeItHasCommittedInItsTerm() { // readindex-before-own-commit
         var cluster = withLease();
@@ -162,10 +161,9 @@ class LeaseReadTest {
         cluster.settleUntil(() -> cluster.server(2).isLeader());
         cluster.advance(HEARTBEAT); // nothing is confirmed, nothing committed
         cluster.give(2, new Input.ReadRequested(1));
-        assertThat(cluster.grantedReads(2)).isEmpty();
+        assertThat(cluster.grantedReads(2)).as(UNSAFE).isEmpty();
     }
 
-    @Safety
     @Test
     void leaderThatHasEverToldAnotherToTakeOverReliesOnNoLease() { // the order may be followed at any time
         var cluster = withLease();
@@ -174,7 +172,7 @@ class LeaseReadTest {
         cluster.run(Cluster.ELECTION_TIMEOUT.multipliedBy(3)); // given up, and confirmed since
         assertThat(cluster.server(1).isHandingOver()).isFalse();
         cluster.give(1, new Input.ReadRequested(1));
-        assertThat(cluster.grantedReads(1)).isEmpty();
+        assertThat(cluster.grantedReads(1)).as(UNSAFE).isEmpty();
         cluster.settle();
         assertThat(cluster.grantedReads(1)).hasSize(1);
     }
@@ -197,13 +195,13 @@ class LeaseReadTest {
         assertThat(cluster.grantedReads(1)).hasSizeGreaterThan(10);
     }
 
-    @Safety
     @Test
     void followerProtectsTheLeaderThatItHasForgottenInACrash() {
         var cluster = withLease();
         cluster.isolate(1L);
         cluster.restart(2);
         cluster.give(2, requestVote(3, 2));
+        assertThat(cluster.server(2).votedFor()).as(UNSAFE).isNotEqualTo(3);
         assertThat(cluster.server(2).votedFor()).isEqualTo(1); // as before: nobody else got its vote
         cluster.give(1, new Input.ReadRequested(1));
         assertThat(cluster.grantedReads(1)).hasSize(1);
@@ -228,7 +226,6 @@ class LeaseReadTest {
         assertThat(cluster.server(2).votedFor()).isEqualTo(3);
     }
 
-    @Safety
     @Test
     void followerKeepsItsPromiseToProtectTheLeaderWhenItLearnsOfAHigherTerm() {
         var cluster = withLease();
@@ -236,6 +233,7 @@ class LeaseReadTest {
         assertThat(cluster.server(2).currentTerm()).isEqualTo(7);
         cluster.isolate(1L);
         cluster.give(2, requestVote(3, 8));
+        assertThat(cluster.server(2).votedFor()).as(UNSAFE).isNotEqualTo(3);
         assertThat(cluster.server(2).votedFor()).isZero(); // or server 3 could lead, and serve writes
         cluster.give(1, new Input.ReadRequested(1));
         assertThat(cluster.grantedReads(1)).hasSize(1); // while server 1 still serves reads by its lease

@@ -146,7 +146,6 @@ class MembershipTest {
 
     // What is refused.
 
-    @Safety
     @Test
     void oneChangeAtATime() {
         var cluster = Cluster.of(3);
@@ -156,7 +155,6 @@ class MembershipTest {
         assertRefused(cluster, 1, Refusal.CHANGE_IN_PROGRESS, MembershipChange.of(new Step.Remove(2)));
     }
 
-    @Safety
     @Test
     void newLeaderChangesNothingBeforeItHasCommittedInItsTerm() { // single-server-change
         var cluster = Cluster.of(3);
@@ -166,7 +164,6 @@ class MembershipTest {
         assertRefused(cluster, 2, Refusal.LEADER_NOT_READY, MembershipChange.of(new Step.Remove(3)));
     }
 
-    @Safety
     @Test
     void responsesThatCommitNothingDoNotLetANewLeaderChangeTheMembers() { // single-server-change
         var cluster = Cluster.of(3);

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -70,20 +71,20 @@ class PaperElectionTest {
         assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
     }
 
-    @Safety
     @Test
     void deniedVoteDoesNotCount() { // P 5.2
         Solo server = candidate(3);
         server.receive(new RequestVoteResponse(2, 1, 1, false));
+        assertThat(server.raft().role()).as(UNSAFE).isNotEqualTo(RoleName.LEADER);
         assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
     }
 
-    @Safety
     @Test
     void voteThatArrivesTwiceCountsOnce() { // P 5.2
         Solo server = candidate(5);
         server.receive(new RequestVoteResponse(2, 1, 1, true));
         server.receive(new RequestVoteResponse(2, 1, 1, true));
+        assertThat(server.raft().role()).as(UNSAFE).isNotEqualTo(RoleName.LEADER);
         assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
     }
 
@@ -94,16 +95,18 @@ class PaperElectionTest {
         assertThat(grants(voter, 3, LogPosition.ORIGIN)).isFalse();
     }
 
-    @Safety
     @Test
     void serverDeniesItsVoteToACandidateWhoseLogIsBehind() { // P 5.4.1
-        assertThat(grants(withThreeEntriesOfTerm2(), 2, new LogPosition(2, 2))).isFalse();
+        assertThat(grants(withThreeEntriesOfTerm2(), 2, new LogPosition(2, 2)))
+                .as(UNSAFE)
+                .isFalse();
     }
 
-    @Safety
     @Test
     void longerLogIsBehindIfItEndsInAnEarlierTerm() { // P 5.4.1
-        assertThat(grants(withThreeEntriesOfTerm2(), 2, new LogPosition(9, 1))).isFalse();
+        assertThat(grants(withThreeEntriesOfTerm2(), 2, new LogPosition(9, 1)))
+                .as(UNSAFE)
+                .isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -32,7 +33,6 @@ class ReadIndexTest {
         assertThat(cluster.refusals(1)).containsExactly(new Effects.Refused.ReadRefused(7, Refusal.NOT_LEADER));
     }
 
-    @Safety
     @Test
     void newLeaderServesNothingBeforeItHasCommittedInItsTerm() { // readindex-before-own-commit
         var cluster = Cluster.of(3);
@@ -46,7 +46,7 @@ class ReadIndexTest {
             cluster.give(message.to(), new Input.MessageReceived(message));
         }
         cluster.give(2, new Input.ReadRequested(7));
-        assertThat(cluster.grantedReads(2)).isEmpty();
+        assertThat(cluster.grantedReads(2)).as(UNSAFE).isEmpty();
         cluster.settle();
         assertThat(cluster.grantedReads(2)).singleElement().satisfies(read -> {
             assertThat(read.readIndex()).isEqualTo(3); // its no-op, not the 2 that it knew of before
@@ -150,7 +150,6 @@ class ReadIndexTest {
                 .containsExactly(new ForwardedReadResponse.Granted(1, 3, 1, 8, 2));
     }
 
-    @Safety
     @Test
     void followerConfirmsAReadOnlyWithBothMajoritiesOfAJointConfiguration() {
         Solo leader = Solo.leader();
@@ -164,7 +163,6 @@ class ReadIndexTest {
                 .containsExactly(new ForwardedReadResponse.Granted(1, 3, 1, 9, 1));
     }
 
-    @Safety
     @Test
     void followerAmongFourOrMoreVotersNeedsARound() {
         for (int voters : List.of(4, 5)) {
@@ -175,7 +173,6 @@ class ReadIndexTest {
         }
     }
 
-    @Safety
     @Test
     void serverWithoutAVoteConfirmsNoRead() {
         Solo leader = Solo.leader();
@@ -184,7 +181,6 @@ class ReadIndexTest {
         assertAsksForConfirmation(leader.receive(new ForwardedRead(4, 1, 1, 7)));
     }
 
-    @Safety
     @Test
     void learnersDoNotCountInARound() { // D 6.4
         Solo leader = Solo.leader();
@@ -194,14 +190,13 @@ class ReadIndexTest {
         }
         leader.commitAll();
         assertThat(leader.raft().configuration().learners()).containsExactly(4L, 5L);
-        assertThat(readConfirmedBy(leader, 4, 5)).isEmpty();
+        assertThat(readConfirmedBy(leader, 4, 5)).as(UNSAFE).isEmpty();
     }
 
-    @Safety
     @Test
     void roundNeedsBothMajoritiesOfAJointConfiguration() { // D 6.4, P 6
-        assertThat(readConfirmedBy(replacingBothFollowers(), 4, 5)).isEmpty();
-        assertThat(readConfirmedBy(replacingBothFollowers(), 2, 3)).isEmpty();
+        assertThat(readConfirmedBy(replacingBothFollowers(), 4, 5)).as(UNSAFE).isEmpty();
+        assertThat(readConfirmedBy(replacingBothFollowers(), 2, 3)).as(UNSAFE).isEmpty();
     }
 
     /** A leader in the joint configuration from 1, 2, 3 to 1, 4, 5. */
@@ -237,7 +232,6 @@ class ReadIndexTest {
         assertThat(readConfirmedBy(leader, 2)).containsExactly(new Effects.GrantedRead(7, 1));
     }
 
-    @Safety
     @Test
     void followerConfirmsNoReadOfALeaderThatHasNotCommittedInItsTerm() { // readindex-before-own-commit
         Solo leader = Solo.leader(1);
@@ -245,7 +239,6 @@ class ReadIndexTest {
                 .doesNotHaveAnyElementsOfTypes(ForwardedReadResponse.class);
     }
 
-    @Safety
     @Test
     void requestFromAnEarlierTermConfirmsNoRead() {
         Solo leader = Solo.leader(1);
@@ -255,6 +248,7 @@ class ReadIndexTest {
     }
 
     private static void assertAsksForConfirmation(Effects effects) {
+        assertThat(Solo.sent(effects)).as(UNSAFE).doesNotHaveAnyElementsOfTypes(ForwardedReadResponse.Granted.class);
         assertThat(Solo.sent(effects)).isNotEmpty().hasOnlyElementsOfType(AppendEntries.class);
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static io.raftkv.raft.core.Solo.appendsTo;
 import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,13 +28,13 @@ class ReplicationTest {
         assertThat(cluster.commands(3)).isEmpty();
     }
 
-    @Safety
     @Test
     void entryOnAMinorityIsNotCommitted() {
         var cluster = Cluster.of(5);
         cluster.elect(1);
         cluster.isolate(1L, 2L);
         cluster.propose(1, "x");
+        assertThat(cluster.server(1).log().commitIndex()).as(UNSAFE).isLessThanOrEqualTo(1);
         assertThat(cluster.server(1).log().commitIndex()).isEqualTo(1);
     }
 
@@ -83,13 +84,12 @@ class ReplicationTest {
         assertThat(leader.log().termAt(3)).isEqualTo(leader.currentTerm());
     }
 
-    @Safety
     @Test
     void entryOfAnEarlierTermIsNotCommittedByCountingItsCopies() { // P 5.4.2, Figure 8
         var raft = leaderOfTerm2WithEntryOfTerm1();
         step(raft, new AppendEntriesResponse.Accepted(1, 1, 2, 0, 1));
         step(raft, new AppendEntriesResponse.Accepted(2, 1, 2, 0, 1));
-        assertThat(raft.log().commitIndex()).isZero();
+        assertThat(raft.log().commitIndex()).as(UNSAFE).isZero();
         step(raft, new AppendEntriesResponse.Accepted(1, 1, 2, 0, 2));
         step(raft, new AppendEntriesResponse.Accepted(2, 1, 2, 0, 2));
         assertThat(raft.log().commitIndex()).isEqualTo(2);
@@ -107,19 +107,19 @@ class ReplicationTest {
         assertThat(effects.writes()).containsExactly(new Effects.Write.TermAndVote(2, 0));
     }
 
-    @Safety
     @Test
     void followerRefusesEntriesIfThePreviousEntryHasAnotherTerm() { // P 5.3, Log Matching
         var raft = follower(1, 1);
         var effects = step(raft, append(2, 2, entry(3, 3)));
+        assertThat(sent(effects)).as(UNSAFE).doesNotHaveAnyElementsOfTypes(AppendEntriesResponse.Accepted.class);
         assertThat(raft.log().lastIndex()).isEqualTo(2);
         assertThat(sent(effects)).singleElement().isInstanceOf(AppendEntriesResponse.Rejected.class);
     }
 
-    @Safety
     @Test
     void heartbeatIsCheckedAgainstTheLogLikeAnyOtherRequest() { // P 5.3
         var effects = step(follower(1, 1), append(2, 2));
+        assertThat(sent(effects)).as(UNSAFE).doesNotHaveAnyElementsOfTypes(AppendEntriesResponse.Accepted.class);
         assertThat(sent(effects)).singleElement().isInstanceOf(AppendEntriesResponse.Rejected.class);
     }
 
@@ -133,12 +133,11 @@ class ReplicationTest {
                 .isNotEqualTo(deadline);
     }
 
-    @Safety
     @Test
     void majorityIsMoreThanHalfOfAnyNumberOfVoters() { // P 5.3
         for (var values : progressOfVoters()) {
             assertThat(reachedByMajority(values))
-                    .as("what a majority of %s has", values)
+                    .as(UNSAFE + ": what a majority of %s has", values)
                     .isLessThanOrEqualTo(median(values));
         }
     }
@@ -178,17 +177,16 @@ class ReplicationTest {
         return values.stream().sorted().toList().get((values.size() - 1) / 2);
     }
 
-    @Safety
     @Test
     void halfOfTheServersIsNotAMajority() { // P 5.3
         var cluster = Cluster.of(4);
         cluster.elect(1);
         cluster.isolate(1L, 2L);
         cluster.propose(1, "x");
+        assertThat(cluster.server(1).log().commitIndex()).as(UNSAFE).isLessThanOrEqualTo(1);
         assertThat(cluster.server(1).log().commitIndex()).isEqualTo(1);
     }
 
-    @Safety
     @Test
     void followerReplacesItsTailWhereItConflicts() {
         var raft = follower(1, 1, 2, 2);
@@ -199,7 +197,6 @@ class ReplicationTest {
     }
 
     /** A leader of term 4 can have been elected without the entry of term 3, as in Figure 8 (d). */
-    @Safety
     @Test
     void followerReplacesAConflictingEntryEvenIfItsTermIsLater() { // P Figure 2, AppendEntries 3.
         var raft = follower(1, 3);
@@ -207,19 +204,19 @@ class ReplicationTest {
         assertThat(raft.log().termAt(2)).isEqualTo(2);
     }
 
-    @Safety
     @Test
     void followerRejectsARequestEvenIfItsOwnPreviousEntryIsOfALaterTerm() { // P Figure 2, AppendEntries 2.
         var raft = follower(1, 3);
         step(raft, append(2, 2, entry(3, 4)));
+        assertThat(raft.log().last()).as(UNSAFE).isNotEqualTo(new LogPosition(3, 4));
         assertThat(raft.log().last()).isEqualTo(new LogPosition(2, 3));
     }
 
-    @Safety
     @Test
     void followerAcknowledgesNoFurtherThanAHeartbeatReaches() { // P 5.3
         var effects = step(follower(1, 1, 1), append(1, 1)); // the leader may have different entries from index 2 on
         assertThat(sent(effects))
+                .as(UNSAFE)
                 .filteredOn(AppendEntriesResponse.Accepted.class::isInstance)
                 .allMatch(
                         answer -> ((AppendEntriesResponse.Accepted) answer).matchIndex() <= 1,
@@ -232,7 +229,6 @@ class ReplicationTest {
         assertThat(sent(effects)).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 2, 0, 1));
     }
 
-    @Safety
     @Test
     void followerFindsAConflictAtAnyEntryOfARequest() { // P Figure 2, AppendEntries 3.
         var raft = follower(1, 1, 1, 1);
@@ -240,10 +236,10 @@ class ReplicationTest {
         assertThat(raft.log().last()).isEqualTo(new LogPosition(3, 2));
     }
 
-    @Safety
     @Test
     void followerDeletesNothingBeforeTheFirstConflict() { // P Figure 2, AppendEntries 3.
         var effects = step(follower(1, 1, 1, 1), append(1, 1, entry(2, 1), entry(3, 2)));
+        assertThat(effects.writes()).as(UNSAFE).doesNotContain(new Effects.Write.Truncate(2));
         assertThat(effects.writes())
                 .filteredOn(Effects.Write.Truncate.class::isInstance)
                 .containsExactly(new Effects.Write.Truncate(3));
@@ -256,7 +252,6 @@ class ReplicationTest {
     }
 
     /** Logs of up to four entries have every position of a conflict, of the request's ends and of the follower's end. */
-    @Safety
     @Test
     void followerKeepsExactlyTheEntriesThatDoNotConflictForAllShortLogs() { // P Figure 2, AppendEntries 3. and 4.
         for (int length = 0; length <= 4; length++) {
@@ -288,11 +283,11 @@ class ReplicationTest {
                         last > shared && length > shared ? List.of(new Effects.Write.Truncate(shared + 1)) : List.of());
     }
 
-    @Safety
     @Test
     void followerReplacesConflictingEntriesBeforeItCommitsTheirIndexes() { // P Figure 2, AppendEntries 5.
         var raft = follower(1, 1);
         step(raft, new AppendEntries(2, 1, 2, new LogPosition(1, 1), List.of(entry(2, 2), entry(3, 2)), 3, 0));
+        assertThat(raft.log().positionAt(raft.log().commitIndex())).as(UNSAFE).isNotEqualTo(new LogPosition(2, 1));
         assertThat(raft.log().termAt(2)).isEqualTo(2);
     }
 
@@ -303,11 +298,11 @@ class ReplicationTest {
         assertThat(raft.log().commitIndex()).isEqualTo(3);
     }
 
-    @Safety
     @Test
     void followerCommitsNothingOfARequestThatItRejects() { // P Figure 2, AppendEntries 2.
         var raft = follower(1, 1);
         step(raft, new AppendEntries(2, 1, 2, new LogPosition(2, 2), List.of(), 2, 0));
+        assertThat(raft.log().commitIndex()).as(UNSAFE).isLessThan(2);
         assertThat(raft.log().commitIndex()).isZero();
     }
 
@@ -325,23 +320,24 @@ class ReplicationTest {
         assertThat(cluster.commands(1)).containsExactly("x", "y");
     }
 
-    @Safety
     @Test
     void oldRequestThatComesLateDeletesNothing() { // duplicated-append
         var raft = follower(1);
         step(raft, append(1, 1, entry(2, 2), entry(3, 2), entry(4, 2)));
         var effects = step(raft, append(1, 1, entry(2, 2)));
+        assertThat(effects.writes()).as(UNSAFE).doesNotHaveAnyElementsOfTypes(Effects.Write.Truncate.class);
         assertThat(raft.log().lastIndex()).isEqualTo(4);
         assertThat(effects.writes()).isEmpty();
         assertThat(sent(effects)).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 2, 0, 2));
     }
 
-    @Safety
     @Test
     void followerCommitsNoFurtherThanTheRequestReaches() {
         var raft = follower(1, 1, 1);
         step(raft, new AppendEntries(2, 1, 2, new LogPosition(2, 1), List.of(), 3, 0));
-        assertThat(raft.log().commitIndex()).isLessThan(3); // the leader may have a different entry at index 3
+        assertThat(raft.log().commitIndex())
+                .as(UNSAFE)
+                .isLessThan(3); // the leader may have a different entry at index 3
     }
 
     @Test
@@ -351,10 +347,10 @@ class ReplicationTest {
         assertThat(raft.log().commitIndex()).isEqualTo(2);
     }
 
-    @Safety
     @Test
     void acknowledgementWaitsForTheDisk() {
         var effects = step(follower(), append(0, 0, entry(1, 2)));
+        assertThat(effects.messages()).as(UNSAFE).doesNotHaveAnyElementsOfTypes(AppendEntriesResponse.Accepted.class);
         assertThat(effects.messages()).isEmpty();
         assertThat(effects.messagesWhenDurable()).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 2, 0, 1));
     }
@@ -367,7 +363,6 @@ class ReplicationTest {
         assertThat(sent(effects)).containsExactly(new AppendEntriesResponse.Stale(1, 3, 2));
     }
 
-    @Safety
     @Test
     void committedEntryIsNeverDeleted() {
         var raft = follower(1, 1);

@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 /** What a server knows after a crash, and what it must learn again: P Figure 2 (State), P 8. */
 class RestartTest {
 
-    @Safety
     @Test
     void serverRemembersItsTermAfterARestart() { // P Figure 2, persistent state
         var cluster = Cluster.of(3);
@@ -17,7 +16,6 @@ class RestartTest {
         assertThat(cluster.server(1).currentTerm()).isEqualTo(7);
     }
 
-    @Safety
     @Test
     void serverRemembersItsVoteAfterARestart() { // P Figure 2, persistent state
         var cluster = Cluster.of(3);
@@ -26,7 +24,6 @@ class RestartTest {
         assertThat(cluster.server(2).votedFor()).isEqualTo(1);
     }
 
-    @Safety
     @Test
     void leaderRestartsAsAFollowerThatHasVotedForItself() { // P 5.2
         var cluster = Cluster.of(3);

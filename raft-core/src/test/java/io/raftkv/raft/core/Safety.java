@@ -1,14 +1,13 @@
 package io.raftkv.raft.core;
 
-import java.lang.annotation.ElementType;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.annotation.Target;
+/** Tells the judge of the exercises which failures show that a core can break a guarantee. */
+final class Safety {
 
-/**
- * Marks the test of a rule without which Raft can lose or invent data. The judge of the exercises calls a core that fails
- * it unsafe. The mark stands before {@code @Test}.
- */
-@Retention(RetentionPolicy.SOURCE)
-@Target(ElementType.METHOD)
-@interface Safety {}
+    /**
+     * Begins the description of such an assertion: {@code assertThat(...).as(UNSAFE)}. The assertion must hold for a core
+     * that is only too cautious. So it says "is not the leader", and not "is still a candidate".
+     */
+    static final String UNSAFE = "unsafe";
+
+    private Safety() {}
+}

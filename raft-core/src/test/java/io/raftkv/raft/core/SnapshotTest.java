@@ -1,6 +1,7 @@
 package io.raftkv.raft.core;
 
 import static io.raftkv.raft.core.AppliedRules.assertApplied;
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -327,11 +328,11 @@ class SnapshotTest {
         assertThat(effects.writes()).isEmpty();
     }
 
-    @Safety
     @Test
     void answerToASnapshotAcknowledgesNoEntryThatTheLeaderMayLack() { // P Figure 13
         var effects = Solo.follower(1, 1, 1, 1, 1).receive(install(2, 3, 1));
         assertThat(Solo.sent(effects))
+                .as(UNSAFE)
                 .filteredOn(AppendEntriesResponse.Accepted.class::isInstance)
                 .allMatch(
                         answer -> ((AppendEntriesResponse.Accepted) answer).matchIndex() <= 3,
@@ -350,12 +351,12 @@ class SnapshotTest {
         assertThat(solo.raft().log().lastIndex()).isEqualTo(3);
     }
 
-    @Safety
     @Test
     void snapshotThatTheLogContainsKeepsWhatFollows() { // 6.
         var solo = Solo.follower(1, 1, 1, 1, 1);
         var effects = solo.receive(install(1, 3, 1));
         assertApplied(effects.rules(), Rule.SNAPSHOT_IN_LOG);
+        assertThat(effects.writes()).as(UNSAFE).doesNotHaveAnyElementsOfTypes(Effects.Write.Reset.class);
         assertThat(effects.writes()).isEmpty();
         assertThat(effects.commitIndex()).isEqualTo(3);
         assertThat(solo.raft().log().lastIndex()).isEqualTo(5);
@@ -377,11 +378,13 @@ class SnapshotTest {
         assertThat(solo.raft().log().uncommittedBytes()).isZero();
     }
 
-    @Safety
     @Test
     void snapshotReplacesALogWhoseEntryThereIsOfALaterTerm() { // P Figure 13, 7.
         var solo = Solo.follower(1, 1, 3, 3);
         solo.receive(install(4, 3, 2));
+        assertThat(solo.raft().log().positionAt(solo.raft().log().commitIndex()))
+                .as(UNSAFE)
+                .isNotEqualTo(new LogPosition(3, 3));
         assertThat(solo.raft().log().last()).isEqualTo(new LogPosition(3, 2));
     }
 
@@ -395,10 +398,10 @@ class SnapshotTest {
         assertThat(solo.raft().log().isInMemory(4)).isTrue();
     }
 
-    @Safety
     @Test
     void snapshotIsAcknowledgedWhenTheLogBehindItIsDurable() {
         var effects = Solo.follower(1).receive(install(1, 9, 1));
+        assertThat(effects.messages()).as(UNSAFE).doesNotHaveAnyElementsOfTypes(AppendEntriesResponse.Accepted.class);
         assertThat(effects.messages()).isEmpty();
         assertThat(effects.messagesWhenDurable()).containsExactly(new AppendEntriesResponse.Accepted(1, 2, 1, 0, 9));
     }
@@ -457,7 +460,6 @@ class SnapshotTest {
                 .containsExactly(2L);
     }
 
-    @Safety
     @Test
     void snapshotOfAServerThatWasAddedHoldsTheConfigurationOfItsLastEntry() {
         var cluster = compacting(2, 0);

@@ -1,5 +1,6 @@
 package io.raftkv.raft.core;
 
+import static io.raftkv.raft.core.Safety.UNSAFE;
 import static io.raftkv.raft.core.Solo.entry;
 import static io.raftkv.raft.core.Solo.sent;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,7 +48,6 @@ class TermTest {
         assertThat(cluster.server(1).votedFor()).isZero();
     }
 
-    @Safety
     @Test
     void candidateGivesUpInAHigherTerm() { // P 5.1
         Solo server = candidateOfTerm3();
@@ -67,28 +67,26 @@ class TermTest {
     }
 
     /** The entries that it acknowledges may have been replaced since, here and there. */
-    @Safety
     @Test
     void acknowledgementOfAnEarlierTermCommitsNothing() { // P 5.1
         Solo leader = Solo.leader(1);
         leader.acknowledge(1, 2);
         leader.receive(new AppendEntriesResponse.Accepted(2, 1, 1, 0, 2));
-        assertThat(leader.raft().log().commitIndex()).isZero();
+        assertThat(leader.raft().log().commitIndex()).as(UNSAFE).isZero();
     }
 
-    @Safety
     @Test
     void entriesOfAnEarlierTermAreNotStored() { // P Figure 2, AppendEntries 1.
         var request = new AppendEntries(2, 1, 1, LogPosition.ORIGIN, List.of(entry(1, 1)), 0, 0);
-        assertThat(inTerm2().receive(request).writes()).isEmpty();
+        assertThat(inTerm2().receive(request).writes()).as(UNSAFE).isEmpty();
     }
 
-    @Safety
     @Test
     void responseOfAnEarlierTermIsIgnored() { // P 5.1
         Solo server = candidateOfTerm3();
         server.receive(new RequestVoteResponse(2, 1, 2, true));
         server.receive(new RequestVoteResponse(3, 1, 2, true));
+        assertThat(server.raft().role()).as(UNSAFE).isNotEqualTo(RoleName.LEADER);
         assertThat(server.raft().role()).isEqualTo(RoleName.CANDIDATE);
     }
 
@@ -115,7 +113,6 @@ class TermTest {
         assertThat(server.raft().leader()).isEqualTo(2);
     }
 
-    @Safety
     @Test
     void candidateKeepsItsVoteWhenItFollowsALeaderOfItsTerm() { // P 5.2
         Solo server = candidateOfTerm3();

@@ -44,6 +44,7 @@ public final class Camera {
     private static int linesInStep;
     private static long stepsLeft;
     private static long linesLeft;
+    private static String noteOnBoxes = "";
     private static PrintStream out = NOWHERE;
     private static @Nullable Take take;
 
@@ -51,9 +52,11 @@ public final class Camera {
 
     /** Allows the core the steps and lines of one trial, or of one search. */
     static void beginTrial() {
+        noteOnBoxes = "";
         linesInStep = 0;
         stepsLeft = MAX_STEPS_IN_TRIAL;
         linesLeft = MAX_LINES_IN_TRIAL;
+        StaticFields.look();
     }
 
     static <T> T film(Take newTake, Supplier<T> trial) {
@@ -97,6 +100,29 @@ public final class Camera {
         } else if (thrown instanceof VirtualMachineError exhausted) {
             throw exhausted;
         }
+    }
+
+    /**
+     * Stands in for {@link Long#valueOf(long)}, which shares one object for each number up to 127. That would hide an {@code ==}
+     * on boxed ids, terms and indexes in all short trials. Markers such as 0 and -1 are still shared.
+     */
+    @SuppressWarnings({"removal", "deprecation", "BoxedPrimitiveConstructor"})
+    public static Long box(long value) {
+        return value > 0 ? new Long(value) : Long.valueOf(value);
+    }
+
+    /** The student's core compares two objects with {@code ==} or {@code !=}. */
+    @SuppressWarnings("ReferenceEquality")
+    public static void compared(@Nullable Object one, @Nullable Object other) {
+        if (one != other && one instanceof Long && one.equals(other) && noteOnBoxes.isEmpty()) {
+            noteOnBoxes = ". Your code compares two equal Long objects by identity" + placeOf(new Throwable(), 1)
+                    + "; use equals, because real ids, terms and indexes are above 127";
+        }
+    }
+
+    /** A sentence to append to a failure if this trial has compared boxed numbers by identity; otherwise empty. */
+    static String noteOnBoxes() {
+        return noteOnBoxes;
     }
 
     /** Stands in for {@link System#out} and {@link System#err}. Only the run that fails may print. */
@@ -202,7 +228,8 @@ public final class Camera {
 
     private static String placeOf(Throwable thrown, int frames) {
         String lines = Arrays.stream(thrown.getStackTrace())
-                .filter(frame -> frame.getClassName().startsWith(Raft.class.getPackageName()))
+                .filter(frame -> frame.getClassName().startsWith(Raft.class.getPackageName())
+                        || "Sessions.java".equals(frame.getFileName()))
                 .limit(frames)
                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                 .collect(Collectors.joining(", called from "));

@@ -40,6 +40,15 @@ public final class CoreExaminer implements Examiner {
     /** How a scenario reports a broken guarantee. */
     private static final Pattern VIOLATION = Pattern.compile("([\\w -]+) \\(P Figure 3\\) is violated: (.*)");
 
+    /** How an assertion of a test begins that only an unsafe core fails; see {@code Safety} among the tests. */
+    private static final Pattern UNSAFE = Pattern.compile("^\\[unsafe] |(?<=^\\[)unsafe: ");
+
+    @Override
+    public List<String> changedStaticFields() {
+        Camera.beginTrial(); // which looks at them once more
+        return StaticFields.changed();
+    }
+
     @Override
     public Optional<Failure> run(Trial trial) {
         return run(trial, Audience.NOBODY);
@@ -73,6 +82,11 @@ public final class CoreExaminer implements Examiner {
     }
 
     private static Failure failure(Trial trial, Throwable thrown) {
+        Failure plain = classify(trial, thrown);
+        return new Failure(plain.trial(), plain.symptom(), plain.guarantee(), plain.what() + Camera.noteOnBoxes());
+    }
+
+    private static Failure classify(Trial trial, Throwable thrown) {
         if (thrown instanceof GuaranteeBroken broken) {
             return new Failure(Optional.of(trial), Symptom.BROKEN_GUARANTEE, broken.guarantee(), broken.what());
         }
@@ -83,7 +97,10 @@ public final class CoreExaminer implements Examiner {
         }
         String what = switch (thrown) {
             case AssertionError claim ->
-                trial instanceof Trial.Test test ? AssertionText.of(test.type(), claim, message) : message;
+                trial instanceof Trial.Test test
+                        ? AssertionText.of(
+                                test.type(), claim, UNSAFE.matcher(message).replaceFirst(""))
+                        : message;
             case IllegalStateException ignored -> "a server stops: " + message;
             case LinkageError ignored
             when thrown.getCause() == null || thrown instanceof NoClassDefFoundError ->
@@ -91,7 +108,7 @@ public final class CoreExaminer implements Examiner {
             default -> "a server stops: " + Camera.describe(thrown);
         };
         Symptom symptom = switch (thrown) {
-            case AssertionError ignored -> Symptom.FALSE_CLAIM;
+            case AssertionError ignored -> UNSAFE.matcher(message).find() ? Symptom.UNSAFE_STEP : Symptom.FALSE_CLAIM;
             case Camera.Crash ignored -> Symptom.CRASH;
             case IllegalStateException ignored -> Symptom.FAILED_CHECK;
             default -> Symptom.CRASH;
@@ -103,10 +120,12 @@ public final class CoreExaminer implements Examiner {
     private static void test(Trial.Test test) throws ReflectiveOperationException {
         Class<?> type = Class.forName(Raft.class.getPackageName() + "." + test.type());
         var constructor = type.getDeclaredConstructor();
-        var method = type.getDeclaredMethod(test.method());
+        var method = test.seed() == 0
+                ? type.getDeclaredMethod(test.method())
+                : type.getDeclaredMethod(test.method(), int.class);
         constructor.setAccessible(true);
         method.setAccessible(true);
-        method.invoke(constructor.newInstance());
+        method.invoke(constructor.newInstance(), test.seed() == 0 ? new Object[0] : new Object[] {test.seed()});
     }
 
     private static Scenario scenario(String name) {

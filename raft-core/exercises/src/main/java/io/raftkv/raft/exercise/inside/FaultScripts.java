@@ -23,6 +23,12 @@ final class FaultScripts {
             "3; elect 1 3; elect 2 3; write 1; deliver 1 3; restart 3; write 2; deliver 2 3",
             "3; elect 1 3; restart 3; elect 2 3; write 1; deliver 1 3; restart 3; write 2; deliver 2 3",
             "3; slow 3; elect 1 3; restart 3; elect 2 3; write 1; deliver 1 3; restart 3; write 2; deliver 2 3",
+            // A candidate gets one vote in each of two elections, and a rival wins the second one.
+            "5; campaign 1 2; campaign 5; campaign 1 3; campaign 5 2 4; write 1; deliver 1 3 4; lose; restart 3; restart 4; write 5; deliver 5 2 4",
+            // A leader returns after its entries were replaced. One follower has acknowledged the old ones.
+            "5; elect 1 2 3; deliver 1 2 3 4 5; write 1; write 1; write 1; deliver 1 2; lose; elect 5 3 4; deliver 5 1 3 4; lose; elect 1 3 4; write 1; deliver 1 3; lose; elect 5 2 4; write 5; deliver 5 2 4",
+            // A leader whose reads were confirmed in an earlier term is deposed again.
+            "5; elect 1 2 3; read 1; deliver 1 2 3 4 5; elect 1 2 3; deliver 1 2 3 4 5; elect 5 3 4; write 5; deliver 5 3 4; read 1; deliver 1 2",
             // P Figure 8.
             BEGIN + "write 1; lose; elect 3 2; lose; elect 1 2; commit 1 2; lose; elect 3 2; deliver 3 2",
             // A crash undoes a write of a follower, and one of the leader.

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code elect}: the first server stands for election, and only votes among these servers arrive;
+ *   <li>{@code campaign}: the same, with only one attempt;
  *   <li>{@code deliver}: all messages among them arrive, after a heartbeat if the first one leads;
  *   <li>{@code commit}: the same, but only until the first one commits something;
  *   <li>{@code next}, {@code copy}: the oldest message from the first to the second arrives, or a copy of each;
@@ -81,7 +82,8 @@ final class ScriptedRun {
     private void play(String verb, List<Long> servers) {
         long first = servers.isEmpty() ? 0 : servers.getFirst();
         switch (verb) {
-            case "elect" -> elect(first, servers);
+            case "elect" -> elect(first, servers, 3);
+            case "campaign" -> elect(first, servers, 1);
             case "deliver" -> replicate(servers, () -> false);
             case "commit" -> {
                 long before = raft(first).log().commitIndex();
@@ -103,11 +105,11 @@ final class ScriptedRun {
         }
     }
 
-    private void elect(long candidate, List<Long> voters) {
+    private void elect(long candidate, List<Long> voters, int attempts) {
         // The followers stop trusting their leader, and a leader among the voters steps down.
         act(new Action.Wait(raft(candidate).config().electionTimeout().toMillis()));
         voters.stream().filter(voter -> raft(voter).isLeader()).forEach(voter -> act(new Action.Timeout(voter)));
-        for (int attempt = 0; attempt < 3 && !raft(candidate).isLeader(); attempt++) {
+        for (int attempt = 0; attempt < attempts && !raft(candidate).isLeader(); attempt++) {
             act(new Action.Timeout(candidate));
             deliver(among(voters).and(ScriptedRun::isAboutVotes), () -> false);
         }

@@ -263,14 +263,27 @@ final class Take implements Examiner.Film {
                             .toList());
                 }
                 if (isWrong) {
-                    recording.suspect(why);
+                    recording.suspect(withNamesOfPage(why));
                 }
             }
         }
         if (isCut) {
             recording.said("The steps from here to the failure are too many to show.");
         }
-        recording.failed(failure);
+        recording.failed(withNamesOfPage(failure));
         return recording.toString();
+    }
+
+    /** The page numbers servers with large ids in the order of their starts. */
+    private String withNamesOfPage(String text) {
+        List<Long> ids = steps.stream().map(Step::server).distinct().toList();
+        String named = text;
+        for (long id : ids) {
+            if (id != (int) id) {
+                String name = "S" + (ids.indexOf(id) + 1);
+                named = named.replaceFirst("S" + id, name + " (id " + id + ")").replace("S" + id, name);
+            }
+        }
+        return named;
     }
 }

@@ -29,6 +29,8 @@ public interface Examiner {
     enum Symptom {
         /** The servers have broken a guarantee of Raft, or one that clients rely on. */
         BROKEN_GUARANTEE,
+        /** A server has done something that breaks a guarantee if the right faults follow. */
+        UNSAFE_STEP,
         /** A claim of a test, a scenario or a run is not true. */
         FALSE_CLAIM,
         /** A check of a server's own, or of its disk, has stopped it. */
@@ -44,7 +46,13 @@ public interface Examiner {
      * @param guarantee the name of the broken guarantee; empty if something else went wrong
      * @param what what happened instead
      */
-    record Failure(Optional<Trial> trial, Symptom symptom, String guarantee, String what) {}
+    record Failure(Optional<Trial> trial, Symptom symptom, String guarantee, String what) {
+
+        /** Whether it shows that the core can break a guarantee. */
+        boolean isUnsafe() {
+            return symptom == Symptom.BROKEN_GUARANTEE || symptom == Symptom.UNSAFE_STEP;
+        }
+    }
 
     /** A line of the core, from 1, in the file of a class. */
     record Line(String type, int number) {}
@@ -91,6 +99,9 @@ public interface Examiner {
          */
         String recording(String title, String failure, int wrongStep, String why, IntFunction<List<Excerpt>> excerpts);
     }
+
+    /** One message for each static field that the trials so far have changed. Each begins with a file and a line. */
+    List<String> changedStaticFields();
 
     /** Runs a trial. */
     Optional<Failure> run(Trial trial);

@@ -8,7 +8,6 @@ import io.raftkv.raft.exercise.judge.Examiner.Excerpt;
 import io.raftkv.raft.exercise.judge.Examiner.Failure;
 import io.raftkv.raft.exercise.judge.Examiner.Film;
 import io.raftkv.raft.exercise.judge.Examiner.Step;
-import io.raftkv.raft.exercise.judge.Examiner.Symptom;
 import io.raftkv.raft.exercise.judge.Explanation.WrongStep;
 import io.raftkv.raft.exercise.judge.FaultLocalization.Finding;
 import io.raftkv.raft.exercise.judge.Verdict.Kind;
@@ -66,16 +65,9 @@ public final class Inquiry {
         return new Verdict.Failed(kind(), where, promise(), failure.what(), this);
     }
 
-    /** A core is called unsafe only with evidence: a broken guarantee, or a broken rule that exists for safety. */
+    /** A core is called unsafe only with evidence: a broken guarantee, or a step that can break one. */
     private Kind kind() {
-        boolean breaksSafetyRule = failure.symptom() != Symptom.CRASH
-                && failure.trial().orElse(null) instanceof Trial.Test test
-                && test.isAboutSafety();
-        return failure.symptom() == Symptom.BROKEN_GUARANTEE
-                        || breaksSafetyRule
-                        || harms.brokenGuarantee().isPresent()
-                ? Kind.UNSAFE
-                : Kind.NO_PROGRESS;
+        return failure.isUnsafe() || harms.unsafeRun().isPresent() ? Kind.UNSAFE : Kind.NO_PROGRESS;
     }
 
     private String promise() {
@@ -178,7 +170,7 @@ public final class Inquiry {
     /** A run of a whole cluster in which the bug does harm; nothing if the judge finds none besides the failed trial. */
     public Optional<Harm> harm() {
         try {
-            return harms.brokenGuarantee()
+            return harms.unsafeRun()
                     .or(harms::otherFailure)
                     .filter(found -> !found.trial().equals(failure.trial()))
                     .flatMap(this::show);

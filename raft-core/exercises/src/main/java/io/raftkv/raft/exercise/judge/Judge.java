@@ -57,6 +57,10 @@ public final class Judge {
         progress.accept("the core compiles");
         var judge = new Judge(exercise, compiled.examiner(), progress);
         Optional<Failure> failure = judge.firstFailure();
+        List<String> shared = judge.examiner.changedStaticFields();
+        if (!shared.isEmpty()) {
+            return new Verdict.NotRunnable(shared); // each trial has depended on the earlier ones
+        }
         if (failure.isEmpty()) {
             return new Verdict.Passed(judge.costs());
         }

@@ -12,6 +12,7 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
@@ -32,6 +33,7 @@ import org.objectweb.asm.tree.MethodNode;
 final class Probes {
 
     private static final String CAMERA = "io/raftkv/raft/exercise/inside/Camera";
+    private static final String STATIC_FIELDS = "io/raftkv/raft/exercise/inside/StaticFields";
     private static final String RAFT = "io/raftkv/raft/core/Raft";
     private static final String SERVER = "io/raftkv/raft/world/ModelServer";
 
@@ -61,11 +63,12 @@ final class Probes {
         return write(type);
     }
 
-    /** The same class of a student's core, which also reports each line that runs, and prints to the camera. */
+    /** The same class of a student's core, which also reports its lines, boxes and static fields, and prints to the camera. */
     static byte[] onEachLine(byte[] classFile) {
         ClassNode type = read(classFile);
         String file = type.sourceFile.replace(".java", "");
         type.methods.forEach(method -> watchLines(file, method));
+        type.methods.forEach(method -> watchBoxesAndStaticFields(type.sourceFile, method));
         return write(type);
     }
 
@@ -159,6 +162,42 @@ final class Probes {
                     code.insertBefore(call, camera("out", "()Ljava/io/PrintStream;"));
                     call.desc = "(Ljava/io/PrintStream;)V";
                 }
+            }
+        }
+    }
+
+    private static void watchBoxesAndStaticFields(String file, MethodNode method) {
+        InsnList code = method.instructions;
+        var atEnd = new InsnList(); // a static initializer may fill a table after it has assigned it
+        int line = 0;
+        for (AbstractInsnNode node : code.toArray()) {
+            if (node instanceof LineNumberNode number) {
+                line = number.line;
+            } else if (node instanceof MethodInsnNode call
+                    && (call.owner + "." + call.name + call.desc).startsWith("java/lang/Long.valueOf(J)")) {
+                code.set(call, camera("box", call.desc));
+            } else if (node.getOpcode() == Opcodes.IF_ACMPEQ || node.getOpcode() == Opcodes.IF_ACMPNE) {
+                code.insertBefore(node, new InsnNode(Opcodes.DUP2));
+                code.insertBefore(node, camera("compared", "(Ljava/lang/Object;Ljava/lang/Object;)V"));
+            } else if (node instanceof FieldInsnNode field && field.getOpcode() == Opcodes.PUTSTATIC) {
+                var name = new LdcInsnNode(file + ":" + line + ": the static field " + field.name);
+                if (!method.name.equals("<clinit>")) {
+                    code.insertBefore(node, name);
+                    code.insertBefore(
+                            node,
+                            new MethodInsnNode(
+                                    Opcodes.INVOKESTATIC, STATIC_FIELDS, "assigned", "(Ljava/lang/String;)V"));
+                } else if (Type.getType(field.desc).getSort() >= Type.ARRAY) {
+                    atEnd.add(name);
+                    atEnd.add(new FieldInsnNode(Opcodes.GETSTATIC, field.owner, field.name, field.desc));
+                    atEnd.add(new MethodInsnNode(
+                            Opcodes.INVOKESTATIC,
+                            STATIC_FIELDS,
+                            "initialized",
+                            "(Ljava/lang/String;Ljava/lang/Object;)V"));
+                }
+            } else if (node.getOpcode() == Opcodes.RETURN) {
+                code.insertBefore(node, atEnd);
             }
         }
     }

@@ -6,7 +6,8 @@ public sealed interface Trial {
     /** Its name for a student, such as "the scenario split-vote". */
     default String title() {
         return switch (this) {
-            case Test test -> "the test " + test.type() + "." + test.method();
+            case Test test ->
+                "the test " + test.type() + "." + test.method() + (test.seed() == 0 ? "" : "(" + test.seed() + ")");
             case Scenario scenario -> "the scenario " + scenario.name();
             case Run run -> "a run of " + run.size() + " servers";
             case ClientRun withClients -> withClients.run().title() + " and their clients";
@@ -19,9 +20,9 @@ public sealed interface Trial {
      * @param type simple name of its class
      * @param method its name, which states the rule
      * @param source where the rule stands; may be empty
-     * @param isAboutSafety whether a core that breaks the rule is unsafe
+     * @param seed its argument; 0 if it has none
      */
-    record Test(String type, String method, String source, boolean isAboutSafety) implements Trial {}
+    record Test(String type, String method, String source, int seed) implements Trial {}
 
     /** The scenario with this name. */
     record Scenario(String name) implements Trial {}

@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each check compiles a core, so a build tries only some. With {@code -Draftkv.exercises.all=true} it tries all. */
 @Tag("slow")
@@ -28,6 +30,8 @@ class JudgeTest {
     private static final boolean TRIES_ALL = Boolean.getBoolean("raftkv.exercises.all");
 
     private static final Exercise ELECTIONS = Course.named("elections");
+    private static final Path EDITED = Path.of("src/test/resources/solutions.txt");
+    private static final String ALWAYS_TRIED = "gives up at the first denial|.*in a static set|.*in a bit mask";
 
     static final List<WrongSolution> WRONG = TRIES_ALL
             ? WrongSolution.ALL
@@ -84,6 +88,43 @@ class JudgeTest {
                                         (cost, part) -> assertThat(cost).contains(part)));
     }
 
+    static Stream<EditedSolution> edited() throws IOException {
+        return EditedSolution.readAll(EDITED).stream()
+                .filter(solution -> TRIES_ALL || solution.description().matches(ALWAYS_TRIED));
+    }
+
+    @ParameterizedTest
+    @MethodSource("edited")
+    void solutionGetsExactlyTheVerdictThatItDeserves(EditedSolution solution) throws IOException {
+        Verdict verdict = solution.check();
+        assertThat(EditedSolution.nameOf(verdict)).as("%s", verdict).isEqualTo(solution.verdict());
+    }
+
+    @Test
+    void editedSolutionsFitTheCoreAndCoverEveryExercise() throws IOException {
+        var solutions = EditedSolution.readAll(EDITED);
+        solutions.forEach(EditedSolution::core);
+        assertThat(Course.EXERCISES)
+                .filteredOn(exercise -> !exercise.isBugHunt())
+                .extracting(Exercise::name)
+                .isSubsetOf(solutions.stream().map(EditedSolution::exercise).toList());
+    }
+
+    @Test
+    void candidateThatKeepsEarlierVotesIsShownToLoseAWrite() throws IOException {
+        var failed = failed(checkEdited("keeps the votes of its previous election"));
+        assertThat(failed.kind()).isEqualTo(Verdict.Kind.UNSAFE);
+        assertThat(failed.inquiry().explain().cause().map(Core.Method::fullName))
+                .contains("Candidate.onTick");
+        assertThat(failed.inquiry().harm().orElseThrow().what()).contains("here it disappears");
+    }
+
+    @Test
+    void comparisonOfBoxedIdsIsShownWithItsLine() throws IOException {
+        assertThat(failed(checkEdited("compares ids as Long objects")).what())
+                .containsPattern("Long objects by identity at Candidate.java:\\d+");
+    }
+
     @Test
     void slowerMethodIsNotTakenForTheWrongOne() throws IOException {
         Exercise exercise = Course.named("log-matching");
@@ -125,7 +166,7 @@ class JudgeTest {
 
     @Test
     void filmOfALongTrialIsCut() {
-        var trial = new Trial.Test("DiskFaultsTest", "serverWithAHungDiskKeepsNobodyFromElectingALeader", "", false);
+        var trial = new Trial.Test("DiskFaultsTest", "serverWithAHungDiskKeepsNobodyFromElectingALeader", "", 0);
         var film = CompiledCore.OF_PROJECT.examiner().film(trial, List.of());
 
         assertThat(film.isCut()).isTrue();
@@ -301,6 +342,14 @@ class JudgeTest {
         Replacement change =
                 ofCore("core.Candidate", "if (response.voteGranted()) {", code + " if (response.voteGranted()) {");
         return check(ELECTIONS, Core.ofProject().with(List.of(change)));
+    }
+
+    private static Verdict checkEdited(String description) throws IOException {
+        return EditedSolution.readAll(EDITED).stream()
+                .filter(solution -> solution.description().equals(description))
+                .findFirst()
+                .orElseThrow()
+                .check();
     }
 
     private static Verdict check(Exercise exercise, Core core) throws IOException {
