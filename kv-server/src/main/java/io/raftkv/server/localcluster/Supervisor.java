@@ -45,6 +45,7 @@ final class Supervisor implements AutoCloseable {
     private final LiveTrace trace;
     private final LiveCommands commands;
     private final PageServer page;
+    private final List<Path> files;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("traces").daemon().factory());
 
@@ -68,7 +69,7 @@ final class Supervisor implements AutoCloseable {
         Path traces = Files.createDirectories(Files.isDirectory(kept) ? kept : directory.resolve("live"));
         Files.setPosixFilePermissions(
                 traces, PosixFilePermissions.fromString("rwx------")); // they show keys and values
-        var files = members.stream().map(member -> member.traceFile(traces)).toList();
+        files = members.stream().map(member -> member.traceFile(traces)).toList();
         network = new LocalNetwork(members);
         slowMotion = new SlowMotion(members, network);
         clients = new LocalClients(() -> slowMotion.stretch(CLIENT_TIMEOUT));
@@ -110,6 +111,10 @@ final class Supervisor implements AutoCloseable {
     /** The cluster, with servers that use this supervisor. */
     ProcessCluster cluster() {
         return cluster;
+    }
+
+    List<Path> traceFiles() {
+        return files;
     }
 
     /** The address of the live page. */
