@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -36,12 +37,18 @@ final class Announcements {
         }
     }
 
+    /** How long a start may show no progress before the reason is printed. */
+    private static final Duration SILENCE = Duration.ofSeconds(6);
+
     private final List<LocalMember> members;
     private final PrintStream out;
     private final Patience patience;
     private final long startNanos = System.nanoTime();
     private final Set<LocalMember> ready = new HashSet<>();
     private boolean complete;
+    private Set<LocalMember> answering = Set.of();
+    private long progressNanos = startNanos;
+    private String lastReason = "";
 
     Announcements(List<LocalMember> members, PrintStream out, Patience patience) {
         this.members = members;
@@ -55,8 +62,10 @@ final class Announcements {
             return;
         }
         var statuses = view.ask();
+        answering = statuses.keySet();
         for (var member : statuses.keySet()) {
             if (ready.add(member)) {
+                progressNanos = System.nanoTime();
                 out.printf(Locale.ROOT, "%s ready after %s: %s%n", member.name(), elapsed(), member.clientUrl());
             }
         }
@@ -70,6 +79,25 @@ final class Announcements {
                     leader.get().getValue().term(),
                     elapsed());
             printWhatToTry();
+        }
+    }
+
+    /** If the start has stalled, prints the reason, unless that is the same as last time. */
+    void explainDelay(Supplier<String> whyNoLeader) {
+        if (System.nanoTime() - progressNanos < SILENCE.toNanos()) {
+            return;
+        }
+        progressNanos = System.nanoTime();
+        var silent = members.stream()
+                .filter(member -> !answering.contains(member))
+                .map(LocalMember::name)
+                .toList();
+        String reason = silent.isEmpty()
+                ? "no leader yet: " + whyNoLeader.get()
+                : "not ready yet: no answer from " + String.join(", ", silent);
+        if (!reason.equals(lastReason)) {
+            lastReason = reason;
+            out.println(reason);
         }
     }
 

@@ -1,7 +1,9 @@
 package io.raftkv.server.localcluster;
 
+import io.raftkv.server.localcluster.live.ElectionProgress;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -44,6 +46,18 @@ final class Foreground {
      * @return the exit code
      */
     int run(ProcessCluster cluster, @Nullable Supervisor supervisor) throws InterruptedException {
+        try (var elections = new ElectionProgress(supervisor == null ? List.of() : supervisor.traceFiles())) {
+            return run(cluster, supervisor, elections);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private int run(ProcessCluster cluster, @Nullable Supervisor supervisor, ElectionProgress elections)
+            throws IOException, InterruptedException {
+        if (supervisor != null) {
+            out.println("live page:    " + supervisor.address());
+        }
         var watch = new ClusterEvents(cluster, members, supervisor, out);
         cluster.start(members);
         watch.begin();
@@ -61,6 +75,9 @@ final class Foreground {
                     if (announcements.isComplete()) {
                         watch.showLogs();
                         announcePage(cluster, supervisor);
+                        elections.close(); // or the first trace files could never be freed
+                    } else if (supervisor != null) {
+                        announcements.explainDelay(elections::whyNoLeader);
                     }
                 }
                 watch.step();

@@ -42,7 +42,8 @@ class LocalClusterIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assertThat(cluster(0, "--detach", "--base-port=" + BASE_PORT)).contains("watch it at:");
+        assertThat(cluster(0, "--detach", "--base-port=" + BASE_PORT))
+                .containsSubsequence("live page:", "n1 starts", "leads", "watch it at:");
         supervisor = SupervisorFile.ofRunning(directory).orElseThrow();
     }
 
