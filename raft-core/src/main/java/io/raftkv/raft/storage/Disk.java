@@ -34,7 +34,7 @@ public interface Disk {
     /** Opens a file for reading and writing. Fails if it does not exist. */
     DiskFile open(String path) throws IOException;
 
-    /** Renames a file, atomically replacing {@code to} if that exists. */
+    /** Renames a file, atomically replacing {@code to} if that exists. On Windows, {@code to} must not be open. */
     void rename(String from, String to) throws IOException;
 
     /**

@@ -32,7 +32,8 @@ final class SegmentCopy implements AutoCloseable {
     }
 
     /**
-     * Copies the entries in the next {@code bytes} of the source's file, but at least one, and fsyncs them.
+     * Copies the entries in the next {@code bytes} of the source's file, but at least one, and fsyncs them. If the
+     * complete copy replaces the source, this method closes the source.
      *
      * @param frames used to build the frames; empty before and after
      * @return the new segment if it is complete; it is durable then, and the caller must close it. Otherwise null
@@ -44,6 +45,9 @@ final class SegmentCopy implements AutoCloseable {
             if (copy.lastIndex() < lastIndex) {
                 newFile.file().force(); // only so that the last step need not wait for all of them
                 return null;
+            }
+            if (copy.firstIndex() == source.firstIndex()) {
+                source.close(); // Windows does not replace an open file
             }
             newFile.publish();
             copy.endBatch();

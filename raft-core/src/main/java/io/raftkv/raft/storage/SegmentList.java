@@ -98,10 +98,9 @@ final class SegmentList implements AutoCloseable {
         if (copy == null) {
             return;
         }
-        var padded = repacking.source();
+        // The padded file is not truncated step by step: a program that is copying it needs its entries.
+        segments.set(segments.lastIndexOf(repacking.source()), copy);
         repacking = null;
-        segments.set(segments.lastIndexOf(padded), copy);
-        padded.close(); // not truncated step by step: a program that is copying the file needs its entries
     }
 
     /** Leaves the padded segment as it is, for good. Needed before that segment is shortened or discarded. */
@@ -125,7 +124,7 @@ final class SegmentList implements AutoCloseable {
         var copy = new SegmentCopy(disk, identity, old, firstIndex, lastIndex);
         var tail = requireNonNull(copy.step(Long.MAX_VALUE, frames, memory));
         if (firstIndex == old.firstIndex()) {
-            segments.removeLast().close();
+            segments.removeLast();
         } else {
             old.endBefore(firstIndex);
         }

@@ -61,7 +61,9 @@ final class Hosts {
     private void open(long id) {
         var config = HostConfig.of(CLUSTER, id).withJournal(new StorageOptions(64 << 10, 16 << 10));
         var host = RaftHost.open(
-                config, machines.environment(id), machines.disk(id).within("host"));
+                config,
+                machines.environment(id),
+                machines.disk(id).withWindowsRules().within("host"));
         hosts.put(id, host);
         if (id <= 3) {
             var members = new TreeMap<Long, String>();

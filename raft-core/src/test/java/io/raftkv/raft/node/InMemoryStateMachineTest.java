@@ -108,7 +108,7 @@ class InMemoryStateMachineTest {
     }
 
     private static SimulatedDisk simulatedDisk() {
-        return new SimulatedDisk("disk", new Random(1));
+        return new SimulatedDisk("disk", new Random(1)).withWindowsRules();
     }
 
     private static Snapshot snapshotUpTo(long index) {

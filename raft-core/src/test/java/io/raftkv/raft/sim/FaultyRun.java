@@ -73,6 +73,7 @@ final class FaultyRun {
         this.faults = faults;
         this.cluster =
                 new SimulatedCluster<>(simulation, servers, new Trace(traceCapacity), this::stateMachineOf, adjustment);
+        cluster.ids().forEach(id -> cluster.disk(id).withWindowsRules());
         this.injector = new FaultInjector(simulation, cluster);
     }
 

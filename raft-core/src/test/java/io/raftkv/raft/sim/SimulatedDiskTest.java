@@ -7,6 +7,7 @@ import io.raftkv.raft.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -216,6 +217,35 @@ class SimulatedDiskTest {
         disk.repair();
         file.force();
         assertThat(disk.nanosSpent()).isEqualTo(14_000_000);
+    }
+
+    @Test
+    void withWindowsRulesAnOpenFileCanBeRenamedButNeitherReplacedNorDeleted() throws IOException {
+        DiskFile first = disk.withWindowsRules().create("a");
+        DiskFile second = disk.open("a");
+        disk.create("new").close();
+        disk.rename("a", "b");
+        first.close();
+        first.close();
+
+        assertThatThrownBy(() -> disk.rename("new", "b")).isInstanceOf(AccessDeniedException.class);
+        assertThatThrownBy(() -> disk.delete("b")).hasCauseInstanceOf(AccessDeniedException.class);
+
+        second.close();
+        disk.rename("new", "b");
+        assertThat(disk.paths()).containsExactly("b");
+    }
+
+    @Test
+    void endOfTheProcessClosesItsFiles() throws IOException {
+        disk.withWindowsRules().create("a");
+        disk.loseProcess();
+        disk.delete("a");
+        durableFile("b", "kept");
+        disk.losePower();
+        disk.delete("b");
+
+        assertThat(disk.paths()).isEmpty();
     }
 
     private DiskFile durableFile(String path, String content) throws IOException {

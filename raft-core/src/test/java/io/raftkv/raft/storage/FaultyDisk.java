@@ -4,8 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** A disk that passes everything on to another one until it is told to fail. */
+/**
+ * A disk that passes everything on to another one until it is told to fail. As on Windows, an open file cannot be
+ * replaced or deleted, so tests with real files follow that rule, too.
+ */
 public final class FaultyDisk implements Disk {
 
     /** The moment of a power failure, as the code that runs then sees it. */
@@ -14,6 +19,7 @@ public final class FaultyDisk implements Disk {
     }
 
     private final Disk disk;
+    private final Map<DiskFile, String> openPaths = new ConcurrentHashMap<>();
     private boolean forcing = true;
     private boolean failsNextForce;
     private Runnable beforeForce = () -> {};
@@ -126,13 +132,22 @@ public final class FaultyDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         change();
+        requireClosed(to);
         disk.rename(from, to);
+        openPaths.replaceAll((file, path) -> path.equals(from) ? to : path);
     }
 
     @Override
     public void delete(String path) throws IOException {
         change();
+        requireClosed(path);
         disk.delete(path);
+    }
+
+    private void requireClosed(String path) {
+        if (openPaths.containsValue(path)) {
+            throw new AssertionError(path + " is open, so Windows would not replace or delete it");
+        }
     }
 
     @Override
@@ -164,6 +179,7 @@ public final class FaultyDisk implements Disk {
 
         FaultyFile(DiskFile file) {
             this.file = file;
+            openPaths.put(this, file.path());
         }
 
         @Override
@@ -226,6 +242,7 @@ public final class FaultyDisk implements Disk {
 
         @Override
         public void close() throws IOException {
+            openPaths.remove(this);
             file.close();
         }
     }

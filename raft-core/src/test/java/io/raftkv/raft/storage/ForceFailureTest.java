@@ -58,7 +58,7 @@ class ForceFailureTest {
     /** After the failure the system shows entries that it will never write, however often they are forced. */
     @Test
     void entriesFoundAfterAFailedForceSurviveAPowerFailure() {
-        var disk = new SimulatedDisk("disk", new SplittableRandom(1));
+        var disk = new SimulatedDisk("disk", new SplittableRandom(1)).withWindowsRules();
         try (var storage = open(disk)) {
             store(storage, entries(1, 3, 1));
             storage.write(List.of(new Write.Append(entries(4, 6, 1))));
@@ -78,7 +78,7 @@ class ForceFailureTest {
     void voteFoundAfterFailedForcesSurvivesAPowerFailure() {
         for (int first = 0; first < 3; first++) {
             for (int second = 0; second < 4; second++) {
-                var disk = new SimulatedDisk("disk", new SplittableRandom(1));
+                var disk = new SimulatedDisk("disk", new SplittableRandom(1)).withWindowsRules();
                 open(disk).close();
                 tryToVote(new FaultyDisk(disk).beforeForce(first, disk::failNextForce));
                 tryToVote(new FaultyDisk(disk).beforeForce(second, disk::failNextForce));

@@ -17,7 +17,7 @@ class JournalTest {
 
     @Test
     void noStepFreesMoreThanAnEighthOfAFullFile() throws IOException {
-        var disk = new SimulatedDisk("disk", new Random(1));
+        var disk = new SimulatedDisk("disk", new Random(1)).withWindowsRules();
         var journal = atTheEndOfACheckpoint(disk);
         long before = bytesOn(disk);
         journal.endCheckpointWithoutFreeing();
@@ -34,7 +34,7 @@ class JournalTest {
 
     @Test
     void freeingKeepsUpWithBatchesThatAreLargerThanAStep() throws IOException {
-        var disk = new SimulatedDisk("disk", new Random(1));
+        var disk = new SimulatedDisk("disk", new Random(1)).withWindowsRules();
         var journal = Journal.open(disk, IDENTITY, OPTIONS, batches -> {});
 
         for (int turn = 0; turn < 40; turn++) {
@@ -52,7 +52,7 @@ class JournalTest {
 
     @Test
     void endOfACheckpointAlsoDeletesWhatIsLeftOfTheOneBefore() throws IOException {
-        var disk = new SimulatedDisk("disk", new Random(1));
+        var disk = new SimulatedDisk("disk", new Random(1)).withWindowsRules();
         var journal = atTheEndOfACheckpoint(disk);
         journal.endCheckpointWithoutFreeing();
 
@@ -67,7 +67,7 @@ class JournalTest {
     void entriesSinceTheCheckpointBeganSurviveAPowerFailureAtEachChange() throws IOException {
         boolean hasFailed = true;
         for (int changes = 0; hasFailed; changes++) {
-            var power = new SimulatedDisk("disk", new Random(changes));
+            var power = new SimulatedDisk("disk", new Random(changes)).withWindowsRules();
             var failing = new FaultyDisk(power);
             var journal = atTheEndOfACheckpoint(failing);
             var acknowledged = new ArrayList<>(List.of(100L));

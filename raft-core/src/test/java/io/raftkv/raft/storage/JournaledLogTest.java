@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class JournaledLogTest {
-    private final SimulatedDisk disk = new SimulatedDisk("disk", new SplittableRandom(1));
+    private final SimulatedDisk disk = new SimulatedDisk("disk", new SplittableRandom(1)).withWindowsRules();
     private final List<Journal.Batch> journal = new ArrayList<>();
     private JournaledLog log;
 

@@ -18,10 +18,12 @@ import io.raftkv.raft.core.LogEntry;
 import io.raftkv.raft.core.LogPosition;
 import io.raftkv.raft.core.PersistentState;
 import io.raftkv.raft.core.SnapshotMetadata;
+import io.raftkv.raft.sim.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -266,6 +268,18 @@ class RaftStorageTest {
             assertThatThrownBy(() -> new StorageOptions(1 << 20, 1, reserve))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContainingAll("reserveBytes", "0 and 1099511627776", Long.toString(reserve));
+        }
+    }
+
+    @Test
+    void logIsReopenedAndTruncatedWithoutReplacingAnOpenFile() {
+        var windows = new SimulatedDisk("disk", new Random(1)).withWindowsRules();
+        try (var storage = RaftStorage.open(windows, StoredServer.IDENTITY, StorageOptions.DEFAULTS)) {
+            store(storage, entries(1, 3, 1));
+        }
+        try (var storage = RaftStorage.open(windows, StoredServer.IDENTITY, StorageOptions.DEFAULTS)) {
+            storage.write(List.of(new Write.Truncate(3)));
+            assertThat(all(storage)).isEqualTo(entries(1, 2, 1));
         }
     }
 }

@@ -29,7 +29,7 @@ class RepackingTest {
     /** With a batch for each entry, this is the last one of the first segment. */
     private static final long LAST = FOUR_STEPS.segmentBytes() / Sector.BYTES - 1;
 
-    private final SimulatedDisk disk = new SimulatedDisk("disk", new Random(1));
+    private final SimulatedDisk disk = new SimulatedDisk("disk", new Random(1)).withWindowsRules();
 
     @Test
     void noBatchWaitsUntilAWholeSegmentIsCopied(@TempDir Path directory) throws IOException {
@@ -70,7 +70,7 @@ class RepackingTest {
     void acknowledgedEntriesSurviveAPowerFailureAtEachChange() {
         boolean hasFailed = true;
         for (int changes = 0; hasFailed; changes++) {
-            var power = new SimulatedDisk("disk", new Random(changes));
+            var power = new SimulatedDisk("disk", new Random(changes)).withWindowsRules();
             var failing = new FaultyDisk(power);
             var storage = RaftStorage.open(failing, IDENTITY, FOUR_STEPS);
             storeOneByOne(storage, 1, LAST);

@@ -210,7 +210,7 @@ class SnapshotInboxTest {
     @Property(tries = 1000)
     void powerFailureAtAnyMomentLosesNothingThatIsBelieved(@ForAll long seed) {
         var random = new Random(seed);
-        var power = new SimulatedDisk("disk", new Random(seed + 1));
+        var power = new SimulatedDisk("disk", new Random(seed + 1)).withWindowsRules();
         var manifests = List.of(MANIFEST, new SnapshotManifest(3, 80, List.of(file("CURRENT", 1500), file("x", 600))));
         long noted = 0;
         SnapshotManifest notedOf = MANIFEST;
@@ -249,7 +249,9 @@ class SnapshotInboxTest {
                 // The disk is as it was left.
             }
             if (random.nextBoolean()) {
-                power.losePower(); // otherwise the process was killed, and all that it wrote is found
+                power.losePower();
+            } else {
+                power.loseProcess(); // all that it wrote is found
             }
         }
     }

@@ -58,7 +58,7 @@ class StoragePropertyTest {
     @Property(tries = 1500)
     void nothingThatWasSyncedOrFoundAtAStartIsEverLost(@ForAll long seed) {
         var random = new Random(seed);
-        var power = new SimulatedDisk("disk", new Random(seed + 1));
+        var power = new SimulatedDisk("disk", new Random(seed + 1)).withWindowsRules();
         var options = new StorageOptions(256 + random.nextInt(100_000), 1 + random.nextInt(20_000));
         var possible = List.of(new StorageModel());
         var promised = new StorageModel(); // whose term and vote were forced, though perhaps not all of its entries

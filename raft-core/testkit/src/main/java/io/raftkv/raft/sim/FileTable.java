@@ -1,5 +1,9 @@
 package io.raftkv.raft.sim;
 
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -19,6 +23,61 @@ final class FileTable {
 
     /** The paths that were created, renamed or deleted since their directory was last forced. */
     private final Set<String> unforced = new TreeSet<>();
+
+    /** The open files that cannot be replaced or deleted. */
+    private final Set<SimulatedFile> open = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private boolean protectsOpenFiles;
+
+    /** From now on, files that are opened cannot be replaced or deleted until they are closed. */
+    void protectOpenFiles() {
+        protectsOpenFiles = true;
+    }
+
+    SimulatedFile open(SimulatedDisk disk, String path) throws IOException {
+        var file = new SimulatedFile(disk, this, path, existing(disk, path));
+        if (protectsOpenFiles) {
+            open.add(file);
+        }
+        return file;
+    }
+
+    void close(SimulatedFile file) {
+        open.remove(file);
+    }
+
+    void closeAll() {
+        open.clear();
+    }
+
+    void rename(SimulatedDisk disk, String from, String to) throws IOException {
+        StoredBytes content = existing(disk, from);
+        if (isProtected(to)) {
+            throw new AccessDeniedException(from, to, "Windows does not replace an open file");
+        }
+        set(from, null);
+        set(to, content);
+    }
+
+    /** Windows may keep the name of a deleted file until it is closed, and refuses to create it again meanwhile. */
+    void delete(String path) {
+        if (isProtected(path)) {
+            throw new UncheckedIOException(new AccessDeniedException(path, null, "Windows keeps an open file"));
+        }
+        set(path, null);
+    }
+
+    private boolean isProtected(String path) {
+        return open.stream().anyMatch(file -> file.content().equals(files.get(path)));
+    }
+
+    private StoredBytes existing(SimulatedDisk disk, String path) throws IOException {
+        StoredBytes content = files.get(path);
+        if (content == null) {
+            throw new FileNotFoundException(disk.describe() + "/" + path);
+        }
+        return content;
+    }
 
     /** The files that running servers see, by ascending path. */
     Map<String, StoredBytes> visible() {
@@ -65,6 +124,7 @@ final class FileTable {
 
     /** Loses the paths that are not durable, and a random part of the content that is not. */
     void losePower(RandomGenerator random) {
+        closeAll();
         files = new TreeMap<>(durable);
         unforced.clear();
         files.values().forEach(file -> file.losePower(random));
@@ -73,6 +133,7 @@ final class FileTable {
     /** A table with nothing but what is durable in this one. */
     FileTable durableCopy() {
         var copy = new FileTable();
+        copy.protectsOpenFiles = protectsOpenFiles;
         durable.forEach((path, file) -> copy.files.put(path, file.durableCopy()));
         copy.durable.putAll(copy.files);
         return copy;
@@ -81,6 +142,7 @@ final class FileTable {
     /** An independent table in the same state. A file that has two paths keeps both. */
     FileTable copy() {
         var copy = new FileTable();
+        copy.protectsOpenFiles = protectsOpenFiles;
         var contents = new IdentityHashMap<StoredBytes, StoredBytes>();
         files.forEach((path, file) -> copy.files.put(path, contents.computeIfAbsent(file, StoredBytes::copy)));
         durable.forEach((path, file) -> copy.durable.put(path, contents.computeIfAbsent(file, StoredBytes::copy)));

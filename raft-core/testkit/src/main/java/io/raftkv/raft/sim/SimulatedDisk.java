@@ -3,7 +3,6 @@ package io.raftkv.raft.sim;
 import io.raftkv.raft.storage.Disk;
 import io.raftkv.raft.storage.DiskFile;
 import io.raftkv.raft.storage.StorageException;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
@@ -68,6 +67,12 @@ public final class SimulatedDisk implements Disk {
     public SimulatedDisk(String name, RandomGenerator random) {
         this.name = name;
         this.random = random;
+    }
+
+    /** Files that are opened from now on cannot be replaced or deleted until they are closed. Returns this disk. */
+    public SimulatedDisk withWindowsRules() {
+        files.protectOpenFiles();
+        return this;
     }
 
     // Faults.
@@ -146,6 +151,7 @@ public final class SimulatedDisk implements Disk {
      * not.
      */
     public void loseProcess() {
+        files.closeAll();
         tearsNextWrite = false;
         locked = false;
     }
@@ -305,28 +311,19 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public DiskFile open(String path) throws IOException {
-        StoredBytes content = files.visible().get(path);
-        if (content == null) {
-            throw new FileNotFoundException(describe() + "/" + path);
-        }
-        return new SimulatedFile(this, path, content);
+        return files.open(this, path);
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        StoredBytes content = files.visible().get(from);
-        if (content == null) {
-            throw new FileNotFoundException(describe() + "/" + from);
-        }
-        files.set(from, null);
-        files.set(to, content);
+        files.rename(this, from, to);
         changed("rename to", to);
     }
 
     @Override
     public void delete(String path) {
         if (exists(path)) {
-            files.set(path, null);
+            files.delete(path);
             changed("delete", path);
         }
     }

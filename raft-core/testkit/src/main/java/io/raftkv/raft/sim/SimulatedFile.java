@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** An open file of a {@link SimulatedDisk}. */
-record SimulatedFile(SimulatedDisk disk, String path, StoredBytes content) implements DiskFile {
+record SimulatedFile(SimulatedDisk disk, FileTable table, String path, StoredBytes content) implements DiskFile {
 
     @Override
     public long size() {
@@ -70,5 +70,7 @@ record SimulatedFile(SimulatedDisk disk, String path, StoredBytes content) imple
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        table.close(this);
+    }
 }
