@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,7 @@ final class Namespaces {
         SUDO;
 
         List<String> prefix() {
-            return this == SUDO ? List.of("sudo", "-n", "-E") : List.of();
+            return this == SUDO ? Sudo.PREFIX : List.of();
         }
 
         List<String> create(String... command) {
@@ -47,6 +48,21 @@ final class Namespaces {
                     this == USER_NAMESPACE ? List.of("--user", "--map-root-user") : List.of(),
                     List.of(command));
         }
+    }
+
+    /** Asks for the version only when sudo is needed. */
+    private static final class Sudo {
+        private static final List<String> PREFIX = sudo(
+                Shell.run("sh", "-c", "sudo --version || true"), System.getenv().keySet());
+    }
+
+    /**
+     * The command that runs another one as root with these variables. sudo-rs has no {@code -E}, and the original sudo would
+     * write variables that are named to its log, with their values.
+     */
+    static List<String> sudo(String version, Collection<String> variables) {
+        return List.of(
+                "sudo", "-n", version.contains("sudo-rs") ? "--preserve-env=" + String.join(",", variables) : "-E");
     }
 
     /** The result of trying each privilege, once for each JVM. */
