@@ -10,8 +10,8 @@ permissions:
 
 jobs:
   verify:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -23,6 +23,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      - uses: ./.github/actions/tools
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -33,7 +34,7 @@ jobs:
             **/target/failsafe-reports
 
   macos:
-    runs-on: macos-latest
+    runs-on: macos-15
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -54,7 +55,7 @@ jobs:
       - run: mvn -B verify
 
   windows:
-    runs-on: windows-latest
+    runs-on: windows-2025
     timeout-minutes: 45
     defaults:
       run:

@@ -10,7 +10,7 @@ permissions:
 
 jobs:
   explorer:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -26,7 +26,7 @@ jobs:
           -Dtest='PageTest,ForeignRecordingsTest,LiveClusterTest,MistakesTest' -Dsurefire.failIfNoSpecifiedTests=false
 
   lessons:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -45,7 +45,7 @@ jobs:
           -Dtest=OwnRecordingsTest -Dsurefire.failIfNoSpecifiedTests=false
 
   soak:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -66,7 +66,7 @@ jobs:
           path: "**/target/failsafe-reports"
 
   catch-up:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -82,7 +82,7 @@ jobs:
           -Draftkv.catchup.mebibytes=1024 -Draftkv.catchup.kills=20 -Draftkv.catchup.seconds=15
 
   upgrade:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -101,7 +101,7 @@ jobs:
           -Draftkv.upgrade.from=34057d1
 
   earlier-releases:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -113,7 +113,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install -y etcd-client
+      - uses: ./.github/actions/tools
       # The data of each earlier format opens as the first keyspace, and the client of that time goes on with it.
       - run: .ci/earlier-releases
       - if: failure()
@@ -123,7 +123,7 @@ jobs:
           path: target/releases/runs
 
   faults:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -159,7 +159,7 @@ jobs:
           -Draftkv.jepsen.trial-seconds=60
 
   mutation:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -179,7 +179,7 @@ jobs:
           path: raft-core/target/pit-reports
 
   search:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -198,7 +198,7 @@ jobs:
           path: target/search
 
   keyspaces:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -214,7 +214,7 @@ jobs:
           "-Draftkv.test.flags=-ea -Xmx4g"
 
   threads:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -229,7 +229,7 @@ jobs:
           -Dtest='*StressTest' -Dsurefire.failIfNoSpecifiedTests=false
 
   nodes:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -238,13 +238,14 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # The example programs and their planted mistakes. The runner has Go, Python and Node.
+      - uses: ./.github/actions/tools
+      # The example programs and their planted mistakes.
       - run: >
           mvn -B -ntp -pl jepsen-lite -am test -Draftkv.nodes.all=true
           -Dtest='GoRaftExampleTest,PythonExamplesTest,JavaScriptExamplesTest' -Dsurefire.failIfNoSpecifiedTests=false
 
   nodes-elsewhere:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -253,6 +254,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/tools
       - run: mvn -B -ntp package -Dmaven.test.skip=true
       # The jobs that other projects copy, from the archive alone.
       - run: .ci/nodes
@@ -265,7 +267,7 @@ jobs:
             run --node ./raftnode --workload lin-kv --nemesis pause+kill --report report
 
   damaged-input:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -280,7 +282,7 @@ jobs:
           -Draftkv.fuzz.tries=200000 -Draftkv.fuzz.seed=${{ github.run_number }}000000
 
   extreme-requests:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -295,7 +297,7 @@ jobs:
           -Draftkv.extremes.seeds=1000 -Draftkv.extremes.seed=${{ github.run_number }}000
 
   jepsen-systems:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -304,6 +306,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/tools
       - run: .ci/systems/run
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -312,7 +315,7 @@ jobs:
           path: target/systems
 
   jepsen-processes:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -321,7 +324,8 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install -y etcd-server faketime iproute2 nftables
+      - uses: ./.github/actions/tools
+      - run: sudo apt-get update && sudo apt-get install -y faketime iproute2 nftables
       # Three quarters of an hour of real processes, as root for the small disks, another seed each night.
       - run: |
           run() {
@@ -353,7 +357,7 @@ jobs:
           path: target/jepsen
 
   client-memory:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
       fail-fast: false
@@ -378,7 +382,7 @@ jobs:
           path: jepsen-lite/target/client-memory
 
   recovery:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
@@ -404,7 +408,7 @@ jobs:
           path: target/recovery/**/n*.log
 
   released-etcd:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -413,7 +417,8 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # The bugs of jepsen-lite/docs/etcd-bugs.md, in old versions of etcd. The runner has Go.
+      - uses: ./.github/actions/tools
+      # The bugs of jepsen-lite/docs/etcd-bugs.md, in old versions of etcd.
       - run: .ci/released-etcd
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -422,7 +427,7 @@ jobs:
           path: target/etcd/reports
 
   diagnose:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -434,13 +439,14 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install -y etcd-server faketime iproute2 strace
+      - uses: ./.github/actions/tools
+      - run: sudo apt-get update && sudo apt-get install -y faketime iproute2 strace
       - run: mvn -B -ntp package -Dmaven.test.skip=true
       # Twelve broken clusters, of which kvctl diagnose must name the cause in its first line; and a large undo.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/diagnose
 
   laptops:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -455,7 +461,7 @@ jobs:
       - run: mvn -B -ntp package -Dmaven.test.skip=true && JAVA_HOME="$JAVA_HOME_21_X64" kv-server/distribution/image
 
   consumers:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -463,12 +469,15 @@ jobs:
         with:
           distribution: temurin
           java-version: 21
-      # Other people's projects that depend on the libraries, with a new local Maven repository. The runner has Gradle.
+      - uses: gradle/actions/setup-gradle@v5
+        with:
+          gradle-version: "9.1.0"
+      # Other people's projects that depend on the libraries, with a new local Maven repository.
       - run: .ci/consumers/run
       - run: .ci/release 0.0.1 "$GITHUB_REPOSITORY" --dry-run
 
   http2:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -477,7 +486,8 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # The public suites for HTTP/2 and gRPC. The runner has Go.
+      - uses: ./.github/actions/tools
+      # The public suites for HTTP/2 and gRPC.
       - run: .ci/http2/run
       # The other implementation keeps working.
       - run: >
@@ -485,7 +495,7 @@ jobs:
           -Dtest='io.raftkv.raft.transport.*Test,io/raftkv/server/api/**/*Test'
 
   ratios:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -506,7 +516,7 @@ jobs:
           path: target/ratios
 
   monitoring:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -515,13 +525,14 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/tools
       - run: sudo apt-get update && sudo apt-get install -y prometheus
       - run: mvn -B -ntp package -Dmaven.test.skip=true
-      # Our dashboard and alerts, and etcd's, on three servers under faults. The runner has Go and Python.
+      # Our dashboard and alerts, and etcd's, on three servers under faults.
       - run: .ci/monitoring/run
 
   production:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -544,7 +555,7 @@ jobs:
           docker exec n1 java @/kvctl --command-timeout=1m put greeting hello
 
   kubernetes:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -553,8 +564,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # The runner has conda.
-      - run: '"$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba'
+      - uses: ./.github/actions/tools
       - run: >
           mvn -B -ntp -pl kv-server -am test -Draftkv.place.all=true
           -Dtest=AutomaticPlaceTest,DiagnoseTest -Dsurefire.failIfNoSpecifiedTests=false
@@ -562,6 +572,6 @@ jobs:
       # The chart, the manifests and the modules; then a StatefulSet that grows, shrinks, and loses volumes and nodes.
       - run: |
           for part in checks life; do
-            sudo env "PATH=$PATH:$RUNNER_TEMP/mamba/bin" "JAVA_HOME=$JAVA_HOME" "TOOLS=$RUNNER_TEMP/tools" .ci/kubernetes/run $part
+            sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "TOOLS=$RUNNER_TEMP/tools" .ci/kubernetes/run $part
           done
       - run: PATH="$PATH:$RUNNER_TEMP/tools/bin" .ci/kubernetes/keyspaces

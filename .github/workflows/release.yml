@@ -9,7 +9,7 @@ permissions:
 
 jobs:
   central:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
@@ -19,6 +19,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: ./.github/actions/tools
       - run: .ci/run
       - run: .ci/release "${GITHUB_REF_NAME#v}" "$GITHUB_REPOSITORY"
         env:

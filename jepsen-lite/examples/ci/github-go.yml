@@ -6,7 +6,7 @@ permissions:
   contents: read
 jobs:
   faults:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     env:
       RAFT_KV_ARCHIVE: ${{ vars.RAFT_KV_ARCHIVE }}

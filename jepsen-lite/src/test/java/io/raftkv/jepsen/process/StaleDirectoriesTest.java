@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class StaleDirectoriesTest {
     }
 
     @Test
+    @Tag("root")
     void smallDisksThatWereLeftAreUnmounted() throws Exception {
         assumeTrue(Shell.isRootOnLinux() && Shell.knows("mount"), "needs root on Linux, to mount small disks");
         Path left = tempOf(processThatIsGone());

@@ -40,6 +40,7 @@ class SystemFaultsIT {
     }
 
     @Test
+    @Tag("root")
     void serversWithFullDisksRefuseWritesUntilThereIsSpaceAgain() throws IOException {
         assumeTrue(
                 Shell.isRootOnLinux() && Shell.knows("mount"),

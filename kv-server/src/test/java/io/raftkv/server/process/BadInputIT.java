@@ -158,6 +158,7 @@ class BadInputIT {
     }
 
     @Test
+    @Tag("root")
     void temporaryDirectoryWhereNothingMayBeExecuted() throws Exception {
         var directory = Files.createDirectory(processes.directory().resolve("tmp"));
         assumeTrue(

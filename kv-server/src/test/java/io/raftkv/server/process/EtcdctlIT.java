@@ -134,12 +134,17 @@ class EtcdctlIT {
         try {
             version = etcdctl("127.0.0.1:1", "version");
         } catch (IOException missing) {
-            assumeTrue(false, "etcdctl is not installed (Debian package etcd-client)");
+            skipOutsideCi("etcdctl is not installed (Debian package etcd-client)");
             return;
         }
-        assumeTrue(
-                version.getFirst().startsWith(RECORDED_WITH),
-                () -> "the output to compare with was recorded with another etcdctl than " + version.getFirst());
+        if (!version.getFirst().startsWith(RECORDED_WITH)) {
+            skipOutsideCi("the recorded output needs etcdctl 3.4 on the PATH, but found " + version.getFirst());
+        }
+    }
+
+    private static void skipOutsideCi(String reason) {
+        assumeTrue("true".equals(System.getenv("CI")), reason);
+        throw new AssertionError(reason);
     }
 
     private static List<String> etcdctl(String endpoints, String... arguments)
