@@ -14,6 +14,13 @@ case $raftkv_root in
     raftkv_say "Java cannot load classes from $raftkv_root, because a colon separates its class paths; move raft-kv to another directory"
     exit 2
     ;;
+  *[![:alnum:]/._-]*)
+    # In UTF-8, a character beyond U+FFFF begins with one of these bytes.
+    if printf %s "$raftkv_root" | od -An -tx1 | grep -q 'f[0-4]'; then
+      raftkv_say "Java cannot load classes from $raftkv_root, because the path has a character beyond U+FFFF, such as an emoji; move raft-kv to another directory"
+      exit 2
+    fi
+    ;;
 esac
 
 # In a locale with another character set, such as that of a service without one, Java would garble every key, name and path that is

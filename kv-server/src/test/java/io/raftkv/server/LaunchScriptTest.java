@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -333,6 +334,16 @@ class LaunchScriptTest {
 
         assertThat(run(List.of())).isEmpty();
         assertThat(said()).content().hasLineCount(1).contains("colon");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
+    void emojiInThePathIsRefusedWithTheReason() throws Exception {
+        installation = Files.move(installation, directory.resolve("📚"));
+        expectedStatus = 2;
+
+        assertThat(run(List.of())).isEmpty();
+        assertThat(said()).content().hasLineCount(1).contains("emoji");
     }
 
     /** Git for Windows converts them by default. */

@@ -34,6 +34,7 @@ import org.rocksdb.WriteOptions;
  */
 final class RocksDatabase {
     private final Path directory;
+    private final RocksPath rocksPath;
     private final RocksTuning tuning;
     private final RocksDB db;
     private final Map<Space, ColumnFamilyHandle> families;
@@ -53,8 +54,14 @@ final class RocksDatabase {
 
     private final ReentrantLock merges = new ReentrantLock();
 
-    private RocksDatabase(Path directory, RocksTuning tuning, RocksDB db, Map<Space, ColumnFamilyHandle> families) {
+    private RocksDatabase(
+            Path directory,
+            RocksPath rocksPath,
+            RocksTuning tuning,
+            RocksDB db,
+            Map<Space, ColumnFamilyHandle> families) {
         this.directory = directory;
+        this.rocksPath = rocksPath;
         this.tuning = tuning;
         this.db = db;
         this.families = families;
@@ -93,6 +100,7 @@ final class RocksDatabase {
 
     private static RocksDatabase open(Path directory, Supplier<RocksTuning> settings, Opening opening) {
         RocksLibrary.load();
+        var rocksPath = RocksPath.of(directory);
         var tuning = settings.get();
         List<Space> spaces = List.of(Space.values());
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
@@ -102,14 +110,15 @@ final class RocksDatabase {
         List<ColumnFamilyHandle> opened = new ArrayList<>();
         try {
             tuning.limit().follow(existing(directory));
-            RocksDB db = opening.open(tuning.dbOptions(), directory.toString(), descriptors, opened);
+            RocksDB db = opening.open(tuning.dbOptions(), rocksPath.path().toString(), descriptors, opened);
             Map<Space, ColumnFamilyHandle> families = new EnumMap<>(Space.class);
             for (int i = 0; i < opened.size(); i++) {
                 families.put(spaces.get(i), opened.get(i));
             }
-            return new RocksDatabase(directory, tuning, db, families);
+            return new RocksDatabase(directory, rocksPath, tuning, db, families);
         } catch (RocksDBException e) {
             tuning.close();
+            rocksPath.close();
             throw failed(directory, "open", e);
         }
     }
@@ -133,6 +142,7 @@ final class RocksDatabase {
             readOptions.close();
             durableReadOptions.close();
             tuning.close();
+            rocksPath.close();
             afterwards.run();
         }
     }
@@ -176,6 +186,7 @@ final class RocksDatabase {
 
     /** Adapts to the free disk space. Must be called about once a second, by one thread. */
     void followFreeSpace() {
+        var unused = rocksPath.isBroken(); // updates the access time of a link, so cleanups of old files spare it
         boolean isScarce = limit().follow(directory);
         if (isScarce == roomIsScarce) {
             return;
@@ -277,6 +288,12 @@ final class RocksDatabase {
     }
 
     StorageException failed(String what, RocksDBException e) {
+        if (rocksPath.isBroken()) {
+            return new StorageException(
+                    "the store in " + directory + " failed to " + what + ", because its link " + rocksPath.link()
+                            + " no longer leads there; restart this server",
+                    e);
+        }
         var failure = failed(directory, what, e);
         if (failure instanceof DamagedStoreException damage) {
             onDamage.accept(damage);
@@ -326,8 +343,11 @@ final class RocksDatabase {
     }
 
     private static String advice(@Nullable Status status) {
-        return status != null && status.getSubCode() == Status.SubCode.NoSpace
-                ? "the disk is full; free some space, then restart"
-                : "check the disk and the directory's permissions, then restart";
+        if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
+            return "the disk is full; free some space, then restart";
+        }
+        return status != null && String.valueOf(status.getState()).contains("Permission denied")
+                ? "check the directory's owner and permissions, then restart"
+                : "fix the cause, then restart";
     }
 }

@@ -48,8 +48,9 @@ final class RocksSnapshot implements Snapshot {
     static RocksSnapshot take(
             RocksDatabase database, Path directory, long id, ToLongFunction<ReadView> lastIncludedIndex) {
         database.verifyChecksums();
-        try (var checkpoint = Checkpoint.create(database.db())) {
-            checkpoint.createCheckpoint(directory.toString());
+        try (var checkpoint = Checkpoint.create(database.db());
+                var target = RocksPath.of(directory)) {
+            checkpoint.createCheckpoint(target.path().toString());
             List<SnapshotFile> files = files(directory);
             return new RocksSnapshot(directory, new SnapshotManifest(id, read(directory, lastIncludedIndex), files));
         } catch (RocksDBException e) {

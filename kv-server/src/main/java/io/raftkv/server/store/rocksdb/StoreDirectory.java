@@ -10,6 +10,7 @@ import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.store.DamagedStoreException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -280,7 +281,10 @@ final class StoreDirectory implements AutoCloseable {
     static StorageException failed(Path root, String what, IOException e) {
         return new StorageException(
                 "the store in " + root + " cannot " + what + ": " + FileTrouble.reason(e)
-                        + "; check the disk and the directory's permissions, then restart",
+                        + (e instanceof AccessDeniedException
+                                ? "; check the directory's owner and permissions"
+                                : "; fix the cause")
+                        + ", then restart",
                 e);
     }
 

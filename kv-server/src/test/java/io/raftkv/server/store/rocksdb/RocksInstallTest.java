@@ -2,6 +2,7 @@ package io.raftkv.server.store.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.raft.storage.StorageException;
 import io.raftkv.server.mvcc.Transfer;
@@ -166,6 +167,23 @@ class RocksInstallTest {
                 .satisfiesAnyOf(
                         files -> assertThat(files).doesNotExist(),
                         files -> assertThat(files).isEmptyDirectory());
+    }
+
+    @Test
+    void snapshotIsSentAndInstalledWithAnEmojiInBothPaths() {
+        assumeTrue("UTF-8".equals(System.getProperty("sun.jnu.encoding")), "needs a locale with UTF-8");
+        close();
+        temporary = temporary.resolve("📚 uni");
+        open();
+
+        receive(2);
+        store.install(2, ACCEPT);
+        close();
+        open();
+
+        try (var view = store.view()) {
+            assertThat(value(view, ONE)).isEqualTo(2);
+        }
     }
 
     /** Changes the leader's state to a value, and receives a snapshot of it. */
