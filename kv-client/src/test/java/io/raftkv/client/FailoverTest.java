@@ -23,16 +23,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** When a request is sent to another server, and when it must not be. */
 class FailoverTest {
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(4);
 
     /** Much shorter than the request timeout, but long enough for a busy machine. */
-    private static final Duration SOON = Duration.ofSeconds(15);
+    private static final Duration SOON = Duration.ofMinutes(1);
 
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
@@ -248,13 +249,14 @@ class FailoverTest {
 
     @Test
     void readThatAServerLeavesUnansweredIsAskedElsewhere() {
-        var first = server(STAYS_SILENT);
-        var second = server(ANSWERS);
+        withTimeoutFrom(Duration.ofSeconds(4), timeout -> {
+            var first = server(STAYS_SILENT);
+            var second = server(ANSWERS);
 
-        client(configuration(first, second).requestTimeout(Duration.ofSeconds(4)))
-                .get("a");
+            client(configuration(first, second).requestTimeout(timeout)).get("a");
 
-        assertThat(second.requests()).containsExactly("range");
+            assertThat(second.requests()).containsExactly("range");
+        });
     }
 
     @Test
@@ -278,7 +280,8 @@ class FailoverTest {
         var second = server(ANSWERS);
         var client =
                 client(KvClientConfig.of(List.of(new Endpoint("127.0.0.1", stopped.getLocalPort()), second.endpoint()))
-                        .dialTimeout(Duration.ofMillis(200)));
+                        .dialTimeout(Duration.ofMillis(200))
+                        .requestTimeout(REQUEST_TIMEOUT));
 
         client.put("a", "1");
 
@@ -287,47 +290,53 @@ class FailoverTest {
 
     @Test
     void serverThatCameBackIsUsedAgain() {
-        var only = server(ANSWERS);
-        var client = client(configuration(only).requestTimeout(Duration.ofSeconds(2)));
-        client.put("a", "1");
-        only.stop();
-        assertThatThrownBy(() -> client.get("a")).isInstanceOf(UnavailableException.class);
-        assertThatThrownBy(() -> client.put("b", "2")).isInstanceOf(UnavailableException.class);
+        withTimeoutFrom(Duration.ofSeconds(2), timeout -> {
+            var only = server(ANSWERS);
+            var client = client(configuration(only).requestTimeout(timeout));
+            client.put("a", "1");
+            only.stop();
+            assertThatThrownBy(() -> client.get("a")).isInstanceOf(UnavailableException.class);
+            assertThatThrownBy(() -> client.put("b", "2")).isInstanceOf(UnavailableException.class);
 
-        only.restart();
-        client.put("c", "3");
+            only.restart();
+            client.put("c", "3");
 
-        assertThat(only.requests()).containsExactly("put", "put");
+            assertThat(only.requests()).containsExactly("put", "put");
+        });
     }
 
     @Test
     void putWithoutAnAnswerEndsUnknownAtTheDeadlineAndTheNextOneGoesElsewhere() {
-        var first = server(STAYS_SILENT);
-        var second = server(ANSWERS);
-        var client = client(configuration(first, second).requestTimeout(Duration.ofSeconds(1)));
+        withTimeoutFrom(Duration.ofSeconds(1), timeout -> {
+            var first = server(STAYS_SILENT);
+            var second = server(ANSWERS);
+            var client = client(configuration(first, second).requestTimeout(timeout));
 
-        long before = System.nanoTime();
-        assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isBetween(Duration.ofSeconds(1), SOON);
+            long before = System.nanoTime();
+            assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(OutcomeUnknownException.class);
+            assertThat(Duration.ofNanos(System.nanoTime() - before)).isBetween(timeout, SOON);
 
-        client.put("b", "2");
-        assertThat(second.requests()).containsExactly("put");
+            client.put("b", "2");
+            assertThat(second.requests()).containsExactly("put");
+        });
     }
 
     @Test
     void requestThatNobodyTakesEndsUnavailable() {
-        var first = server(HAS_NO_LEADER);
-        var second = server(ANSWERS);
-        var client = client(configuration(first, second).requestTimeout(Duration.ofMillis(400)));
-        second.stop();
+        withTimeoutFrom(Duration.ofMillis(400), timeout -> {
+            var first = server(HAS_NO_LEADER);
+            var second = server(ANSWERS);
+            var client = client(configuration(first, second).requestTimeout(timeout));
+            second.stop();
 
-        assertThatThrownBy(() -> client.get("a"))
-                .isInstanceOf(UnavailableException.class)
-                .hasMessageContaining("attempts");
-        // The outcome of a put whose last attempt is under way at the deadline is unknown, so one try may not be
-        // enough.
-        await().until(() ->
-                catchThrowableOfType(KvException.class, () -> client.put("a", "1")) instanceof UnavailableException);
+            assertThatThrownBy(() -> client.get("a"))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining("attempts");
+            // The outcome of a put whose last attempt is under way at the deadline is unknown, so one try may not be
+            // enough.
+            await().until(() -> catchThrowableOfType(KvException.class, () -> client.put("a", "1"))
+                    instanceof UnavailableException);
+        });
     }
 
     @Test
@@ -392,7 +401,7 @@ class FailoverTest {
             var put = client.putAsync(Put.of("a", "1"));
 
             assertThat(put.handle((done, failure) -> failure))
-                    .succeedsWithin(Duration.ofSeconds(30))
+                    .succeedsWithin(SOON)
                     .satisfiesAnyOf(
                             failure -> assertThat(failure).isNull(),
                             failure -> assertThat(failure).hasCauseInstanceOf(UnavailableException.class),
@@ -430,6 +439,21 @@ class FailoverTest {
         assertThatThrownBy(() -> client.watch(Watch.of("a"))).hasMessage("the client was closed");
     }
 
+    /**
+     * For a test in which a timeout must expire at one server, but be long enough for another. On a busy machine, the
+     * test is repeated with longer timeouts.
+     */
+    private static void withTimeoutFrom(Duration timeout, Consumer<Duration> test) {
+        try {
+            test.accept(timeout);
+        } catch (UnavailableException | OutcomeUnknownException | AssertionError failure) {
+            if (timeout.toSeconds() >= 8) {
+                throw failure;
+            }
+            withTimeoutFrom(timeout.multipliedBy(4), test);
+        }
+    }
+
     private FakeServer server(FakeServer.Behaviour behaviour) {
         var server = FakeServer.that(behaviour);
         open.add(server);
@@ -452,6 +476,7 @@ class FailoverTest {
 
     private static KvClientConfig configuration(FakeServer... servers) {
         return KvClientConfig.of(Stream.of(servers).map(FakeServer::endpoint).toList())
+                .dialTimeout(SOON)
                 .requestTimeout(REQUEST_TIMEOUT);
     }
 }

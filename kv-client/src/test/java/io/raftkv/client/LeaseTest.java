@@ -98,6 +98,8 @@ class LeaseTest {
                 .build()
                 .start();
         var endpoint = new Endpoint("127.0.0.1", server.getPort());
-        client = new KvClient(KvClientConfig.of(List.of(endpoint)).requestTimeout(Duration.ofMinutes(1)));
+        client = new KvClient(KvClientConfig.of(List.of(endpoint))
+                .dialTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1)));
     }
 }

@@ -21,6 +21,7 @@ import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.etcdserverpb.PutResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +56,10 @@ class LoginTest {
     }
 
     private KvClient client(String password) {
-        return new KvClient(KvClientConfig.of("127.0.0.1:" + server.getPort()).credentials("ann", password));
+        return new KvClient(KvClientConfig.of("127.0.0.1:" + server.getPort())
+                .dialTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .credentials("ann", password));
     }
 
     @Test
@@ -92,7 +96,9 @@ class LoginTest {
                 .build()
                 .start();
         var both = KvClientConfig.of("127.0.0.1:" + left.getPort(), "127.0.0.1:" + server.getPort());
-        try (var client = new KvClient(both.credentials("ann", "right"))) {
+        try (var client = new KvClient(both.dialTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .credentials("ann", "right"))) {
             assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(KvException.class);
             client.put("a", "2");
         } finally {

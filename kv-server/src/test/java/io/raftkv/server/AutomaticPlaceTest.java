@@ -301,7 +301,7 @@ class AutomaticPlaceTest {
         var result = new CompletableFuture<KvServer>();
         var thread = Thread.ofPlatform().daemon().name(place.name()).start(() -> {
             try {
-                result.complete(KvServer.start(servers.config(place, start, others)));
+                result.complete(KvServer.start(servers.config(place, start, others), PatientClock.SHARED));
             } catch (RuntimeException refused) {
                 result.completeExceptionally(refused);
             }

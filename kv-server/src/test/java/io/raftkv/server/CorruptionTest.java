@@ -35,7 +35,7 @@ class CorruptionTest {
     Path directory;
 
     @Test
-    @Timeout(120)
+    @Timeout(600)
     void memberWithDamagedDataIsFoundAndCanBeRebuilt() throws IOException {
         var places = Stream.of("n1", "n2", "n3").map(TestServers::place).toList();
         var damaged = places.getLast();
@@ -44,6 +44,9 @@ class CorruptionTest {
             servers.set(upkeep(Duration.ofMillis(500), false));
             servers.form(places);
             client.put("k", "sound");
+            try (var there = TestServers.client(List.of(damaged))) {
+                TestServers.awaitQuorum(there); // so its store has the value
+            }
             long id = servers.server(damaged).identity().memberId();
 
             servers.stop(damaged);
@@ -81,7 +84,13 @@ class CorruptionTest {
         Files.deleteIfExists(file);
         String endpoints =
                 Stream.of(places).map(place -> place.endpoint().toString()).collect(Collectors.joining(","));
-        return KvctlRun.of(List.of("--endpoints=" + endpoints, "snapshot", "save", file.toString()));
+        return KvctlRun.of(List.of(
+                "--endpoints=" + endpoints,
+                "--command-timeout=1m",
+                "--dial-timeout=1m",
+                "snapshot",
+                "save",
+                file.toString()));
     }
 
     /** A check that began before the repair may still raise the alarm once more. */

@@ -206,8 +206,10 @@ class ForwardedMemoryIT {
                 "--initial-cluster=default=" + peerUrl);
         System.setProperty(Http2.PROPERTY, http2);
         try {
-            return KvServer.start(ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
-                    .orElseThrow());
+            return KvServer.start(
+                    ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
+                            .orElseThrow(),
+                    PatientClock.SHARED);
         } finally {
             System.clearProperty(Http2.PROPERTY);
         }

@@ -81,7 +81,7 @@ class InstallersTest {
     private static void assertStarts(Map<String, String> environment, List<String> arguments) {
         var config = ServerCommand.parse(arguments, environment, new PrintWriter(new StringWriter()))
                 .orElseThrow();
-        try (var server = KvServer.start(config)) {
+        try (var server = KvServer.start(config, PatientClock.SHARED)) {
             assertThat(server.failure().toCompletableFuture()).isNotDone();
         }
     }

@@ -452,8 +452,10 @@ class KeyspacesIT {
                 "--auth-token=jwt,sign-method=HS256,priv-key=" + directory.resolve("secret"),
                 "--audit-log-path=" + directory.resolve(place.name() + ".audit"),
                 "--audit-log-methods=all");
-        return KvServer.start(ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
-                .orElseThrow());
+        return KvServer.start(
+                ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
+                        .orElseThrow(),
+                PatientClock.SHARED);
     }
 
     private void awaitReady(String keyspace) {

@@ -58,12 +58,12 @@ class KvServerTest {
     @Test
     void whatWasPutIsThereAfterARestart() throws Exception {
         var config = config("n1", freePorts(2));
-        try (var server = KvServer.start(config);
+        try (var server = KvServer.start(config, PatientClock.SHARED);
                 var client = client(config)) {
             client.put("greeting", "hello");
             assertThat(server.failure().toCompletableFuture()).isNotDone();
         }
-        try (var server = KvServer.start(config);
+        try (var server = KvServer.start(config, PatientClock.SHARED);
                 var client = client(config)) {
             var pair = Objects.requireNonNull(client.get("greeting").first());
             assertThat(pair.value().toStringUtf8()).isEqualTo("hello");
@@ -75,7 +75,7 @@ class KvServerTest {
     @Test
     void healthIsReadFromTheClientPort() throws Exception {
         var config = config("n1", freePorts(2));
-        try (var server = KvServer.start(config)) {
+        try (var server = KvServer.start(config, PatientClock.SHARED)) {
             var health = URI.create(config.client().listen().getFirst() + "/health");
 
             await().untilAsserted(
@@ -89,7 +89,7 @@ class KvServerTest {
     @Test
     void pagesAndMetricsOfRelease34057d1AreStillThere() throws Exception {
         var config = config("n1", freePorts(2));
-        try (var server = KvServer.start(config)) {
+        try (var server = KvServer.start(config, PatientClock.SHARED)) {
             var root = URI.create(config.client().listen().getFirst() + "/");
 
             assertThat(get(root.resolve("/version")).body())
@@ -127,7 +127,7 @@ class KvServerTest {
         try (var client = new KvClient(KvClientConfig.of("127.0.0.1:" + ports.get(0)))) {
             for (int i = 0; i < members.size(); i++) {
                 var config = config("n" + (i + 1), ports.get(2 * i), ports.get(2 * i + 1), members);
-                starts.add(CompletableFuture.supplyAsync(() -> KvServer.start(config)));
+                starts.add(CompletableFuture.supplyAsync(() -> KvServer.start(config, PatientClock.SHARED)));
             }
             starts.forEach(start -> servers.add(start.join()));
             await().ignoreExceptions()
@@ -146,8 +146,8 @@ class KvServerTest {
     void aDirectoryThatIsInUseOrAnothersIsRefused() throws Exception {
         var ports = freePorts(4);
         var config = config("n1", ports);
-        try (var server = KvServer.start(config)) {
-            assertThatThrownBy(() -> KvServer.start(config))
+        try (var server = KvServer.start(config, PatientClock.SHARED)) {
+            assertThatThrownBy(() -> KvServer.start(config, PatientClock.SHARED))
                     .isInstanceOf(StartRefusedException.class)
                     .hasMessageContaining(config.dataDir().toString());
             assertThat(server.identity().name()).isEqualTo("n1");
@@ -176,7 +176,7 @@ class KvServerTest {
                 null,
                 RequestLogs.DEFAULTS,
                 KeyspaceSettings.DEFAULTS);
-        assertThatThrownBy(() -> KvServer.start(other))
+        assertThatThrownBy(() -> KvServer.start(other, PatientClock.SHARED))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("belongs to member");
     }
@@ -189,7 +189,7 @@ class KvServerTest {
         for (int i = 0; i < ports.size(); i++) {
             var port = ports.get(i);
             try (var taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
-                assertThatThrownBy(() -> KvServer.start(config))
+                assertThatThrownBy(() -> KvServer.start(config, PatientClock.SHARED))
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageStartingWith("port " + taken.getLocalPort() + " is in use (" + flags.get(i)
                                 + " http://127.0.0.1:" + port + ")");
@@ -223,7 +223,9 @@ class KvServerTest {
                 .toList();
         var config = ServerCommand.parse(arguments, Map.of(), new PrintWriter(Writer.nullWriter()));
 
-        assertThatThrownBy(() -> KvServer.start(config.orElseThrow()).close()).hasMessageContaining("missing");
+        assertThatThrownBy(() -> KvServer.start(config.orElseThrow(), PatientClock.SHARED)
+                        .close())
+                .hasMessageContaining("missing");
         assertThat(directory.resolve("data")).doesNotExist();
     }
 
@@ -231,13 +233,13 @@ class KvServerTest {
     void aPeerPortInUseIsNamedAndNothingIsLeftOpen() throws Exception {
         var ports = freePorts(2);
         var config = config("n1", ports);
-        KvServer.start(config).close();
+        KvServer.start(config, PatientClock.SHARED).close();
         try (var taken = new ServerSocket(ports.get(1), 1, InetAddress.getByName("127.0.0.1"))) {
-            assertThatThrownBy(() -> KvServer.start(config))
+            assertThatThrownBy(() -> KvServer.start(config, PatientClock.SHARED))
                     .isInstanceOf(StartRefusedException.class)
                     .hasMessageStartingWith("port " + taken.getLocalPort() + " is in use (--listen-peer-urls)");
         }
-        KvServer.start(config).close();
+        KvServer.start(config, PatientClock.SHARED).close();
     }
 
     @Test
@@ -246,7 +248,7 @@ class KvServerTest {
         Files.createDirectories(config.dataDir().getParent());
         Files.writeString(config.dataDir(), "a file, not a directory");
 
-        assertThatThrownBy(() -> KvServer.start(config))
+        assertThatThrownBy(() -> KvServer.start(config, PatientClock.SHARED))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining(config.dataDir().toString());
     }
@@ -282,7 +284,9 @@ class KvServerTest {
 
     private static KvClient client(ServerConfig config) {
         var url = config.client().listen().getFirst();
-        return new KvClient(KvClientConfig.of(url.host() + ":" + url.port()));
+        return new KvClient(KvClientConfig.of(url.host() + ":" + url.port())
+                .dialTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1)));
     }
 
     private static Url url(int port) {

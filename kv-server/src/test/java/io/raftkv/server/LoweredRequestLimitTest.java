@@ -32,7 +32,7 @@ class LoweredRequestLimitTest {
         try (var servers = new TestServers(directory);
                 var client = TestServers.client(List.of(first))) {
             var defaults = servers.config(first, ClusterStart.NEW, List.of(first));
-            try (var generous = KvServer.start(withMaxRequestBytes(defaults, 8 << 20))) {
+            try (var generous = KvServer.start(withMaxRequestBytes(defaults, 8 << 20), PatientClock.SHARED)) {
                 client.put("large", value);
                 assertThat(generous.failure().toCompletableFuture()).isNotDone();
             }

@@ -64,7 +64,7 @@ class ObservedRequestsTest {
                         .isGreaterThan(metrics.sum("raftkv_db_bytes"));
                 assertThat(metrics.values("etcd_server_proposals_pending")).containsExactly(0.0);
                 assertThat(metrics.sum("raftkv_leases")).isEqualTo(1);
-                assertThat(metrics.sum("raftkv_setting_info", "flag=\"election-timeout\",value=\"100\""))
+                assertThat(metrics.sum("raftkv_setting_info", "flag=\"election-timeout\",value=\"500\""))
                         .isEqualTo(1);
                 assertThat(metrics.sum("raftkv_client_requests_per_second", "address=\"127.0.0.1\""))
                         .isPositive();
@@ -205,10 +205,12 @@ class ObservedRequestsTest {
                 "--listen-client-urls=" + place.clientUrl(),
                 "--listen-peer-urls=" + place.peerUrl(),
                 "--heartbeat-interval=10",
-                "--election-timeout=100"));
+                "--election-timeout=500"));
         flags.addAll(List.of(more));
-        return KvServer.start(ServerCommand.parse(flags, Map.of(), new PrintWriter(new StringWriter()))
-                .orElseThrow());
+        return KvServer.start(
+                ServerCommand.parse(flags, Map.of(), new PrintWriter(new StringWriter()))
+                        .orElseThrow(),
+                PatientClock.SHARED);
     }
 
     private String post(String path, String json, String token) throws IOException {

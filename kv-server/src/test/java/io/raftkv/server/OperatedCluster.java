@@ -108,8 +108,10 @@ final class OperatedCluster implements AutoCloseable {
         flags.addAll(List.of(moreFlags));
         servers.put(
                 member,
-                KvServer.start(ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
-                        .orElseThrow()));
+                KvServer.start(
+                        ServerCommand.parse(flags, Map.of(), new PrintWriter(Writer.nullWriter()))
+                                .orElseThrow(),
+                        PatientClock.SHARED));
     }
 
     void stop(int... members) {
@@ -133,6 +135,7 @@ final class OperatedCluster implements AutoCloseable {
 
     KvClient client(int member, String keyspace) {
         return new KvClient(KvClientConfig.of(endpoint(member))
+                .dialTimeout(Duration.ofMinutes(1))
                 .requestTimeout(Duration.ofMinutes(1))
                 .withKeyspace(keyspace)
                 .credentials("root", "p"));

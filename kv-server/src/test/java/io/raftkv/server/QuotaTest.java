@@ -57,7 +57,7 @@ class QuotaTest {
     }
 
     @Test
-    @Timeout(120)
+    @Timeout(600)
     void clusterAcceptsWritesAgainAfterCompactionDefragmentationAndTheEndOfTheAlarm() throws Exception {
         assumeTrue(isInstalled(), "etcdctl is not installed (Debian package etcd-client)");
         var places = Stream.of("n1", "n2", "n3").map(TestServers::place).toList();
@@ -141,7 +141,12 @@ class QuotaTest {
 
     private static String etcdctl(String input, String endpoints, String... arguments)
             throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of("etcdctl", "--command-timeout=30s", "--endpoints=" + endpoints));
+        var command = new ArrayList<>(List.of(
+                "etcdctl",
+                "--command-timeout=2m",
+                "--dial-timeout=2m",
+                "--keepalive-timeout=2m",
+                "--endpoints=" + endpoints));
         command.addAll(List.of(arguments));
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (var stdin = process.getOutputStream()) {

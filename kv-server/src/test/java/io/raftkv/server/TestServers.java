@@ -171,12 +171,12 @@ final class TestServers implements AutoCloseable {
     /** Starts a server that may have to wait for others. The caller must stop it. */
     CompletableFuture<KvServer> startLater(Place place, ClusterStart start, List<Place> others) {
         return CompletableFuture.supplyAsync(
-                () -> KvServer.start(config(place, start, others)),
+                () -> KvServer.start(config(place, start, others), PatientClock.SHARED),
                 task -> Thread.ofPlatform().daemon().name(place.name()).start(task));
     }
 
     KvServer start(Place place, ClusterStart start, List<Place> others) {
-        var server = KvServer.start(config(place, start, others));
+        var server = KvServer.start(config(place, start, others), PatientClock.SHARED);
         running.put(place.name(), server);
         return server;
     }
@@ -191,8 +191,7 @@ final class TestServers implements AutoCloseable {
 
     static KvClient client(List<Place> places) {
         return new KvClient(
-                KvClientConfig.of(places.stream().map(Place::endpoint).toList())
-                        .requestTimeout(Duration.ofSeconds(10)));
+                KvClientConfig.of(places.stream().map(Place::endpoint).toList()).requestTimeout(Duration.ofMinutes(1)));
     }
 
     /**

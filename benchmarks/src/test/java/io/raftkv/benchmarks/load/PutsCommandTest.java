@@ -1,6 +1,7 @@
 package io.raftkv.benchmarks.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.Server;
 import io.grpc.Status;
@@ -61,7 +62,12 @@ class PutsCommandTest {
                     answer.onCompleted();
                 }));
         try (var loop = new ClosedLoop(List.of(endpoint), 1, 1, 1)) {
-            var measured = loop.run(LoadWorkload.PUT, 1, Duration.ofSeconds(1), Duration.ZERO);
+            // On a busy machine, the warm-up can be over before the first put.
+            var measured = await().pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofMinutes(2))
+                    .until(
+                            () -> loop.run(LoadWorkload.PUT, 1, Duration.ofSeconds(1), Duration.ZERO),
+                            run -> run.max() > 0);
 
             assertThat(measured.max()).isGreaterThan(TimeUnit.SECONDS.toNanos(1));
             assertThat(measured.operations()).isZero();

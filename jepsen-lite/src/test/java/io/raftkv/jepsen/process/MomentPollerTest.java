@@ -1,6 +1,7 @@
 package io.raftkv.jepsen.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.jepsen.nemesis.Moment;
@@ -54,16 +55,16 @@ class MomentPollerTest {
     }
 
     @Test
-    void snapshotIsAMomentWhenMoreOfItIsAcknowledgedThanBefore() throws InterruptedException {
+    void snapshotIsAMomentWhenMoreOfItIsAcknowledgedThanBefore() {
         metrics = look ->
                 "# TYPE raft_snapshots_sent_bytes_total counter\nraft_snapshots_sent_bytes_total " + look + ".0\n";
-        assertThat(toldOf(Moment.SNAPSHOT)).isEqualTo("come");
+        assertSnapshotIsNoticed();
     }
 
     @Test
-    void snapshotOfEtcdIsAMomentToo() throws InterruptedException {
+    void snapshotOfEtcdIsAMomentToo() {
         metrics = look -> "etcd_network_snapshot_receive_success{From=\"a1\"} " + look + "\n";
-        assertThat(toldOf(Moment.SNAPSHOT)).isEqualTo("come");
+        assertSnapshotIsNoticed();
     }
 
     @Test
@@ -94,6 +95,14 @@ class MomentPollerTest {
         watch.await(Moment.SNAPSHOT, () -> told.add("come"), () -> told.add("too long"));
         assertThat(told).isEmpty();
         assertThat(looks).hasValue(0);
+    }
+
+    /** On a busy machine, the longest wait can be over before the second look. */
+    private void assertSnapshotIsNoticed() {
+        assertThat(await().pollDelay(Duration.ZERO)
+                        .atMost(Duration.ofMinutes(2))
+                        .until(() -> toldOf(Moment.SNAPSHOT), outcome -> !"too long".equals(outcome)))
+                .isEqualTo("come");
     }
 
     private String toldOf(Moment moment) throws InterruptedException {

@@ -32,13 +32,13 @@ class ServeCommandTest {
         var thread = Thread.ofPlatform()
                 .start(() -> exitCode.complete(command.execute(directory.toString(), "--port", "0")));
 
-        var address = ADDRESS.matcher(printed.get(20, SECONDS));
+        var address = ADDRESS.matcher(printed.get(300, SECONDS));
         assertThat(address.find()).isTrue();
         try (var page = URI.create(address.group()).toURL().openStream()) {
             assertThat(new String(page.readAllBytes(), UTF_8)).contains("1 report");
         }
         thread.interrupt();
-        assertThat(exitCode.get(20, SECONDS)).isZero();
+        assertThat(exitCode.get(300, SECONDS)).isZero();
     }
 
     @Test

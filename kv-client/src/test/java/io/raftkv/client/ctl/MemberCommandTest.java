@@ -122,8 +122,7 @@ class MemberCommandTest {
 
     @Test
     void withHexTheIdsInJsonAreText() {
-        assertThat(run("member", "list", "-w", "json", "--hex", "--command-timeout=5m"))
-                .isZero();
+        assertThat(run("member", "list", "-w", "json", "--hex")).isZero();
 
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"ID\":\"a1\"");
     }
@@ -192,6 +191,7 @@ class MemberCommandTest {
 
     private int run(String... arguments) {
         var all = new ArrayList<>(List.of(arguments));
+        all.add("--command-timeout=5m");
         all.add("--endpoints=127.0.0.1:" + server.getPort());
         return Kvctl.run(
                 all.toArray(String[]::new),

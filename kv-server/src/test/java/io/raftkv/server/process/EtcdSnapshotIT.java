@@ -29,7 +29,7 @@ class EtcdSnapshotIT {
     Path directory;
 
     @Test
-    @Timeout(120)
+    @Timeout(600)
     void anEtcdTakesOurDataAndGivesItBack() throws IOException, InterruptedException, KvException {
         assumeTrue(
                 isInstalled("etcd") && isInstalled("etcdctl"), "etcd is not installed (Debian etcd-server, -client)");

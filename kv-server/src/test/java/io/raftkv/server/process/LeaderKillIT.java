@@ -39,7 +39,7 @@ class LeaderKillIT {
     private final History history = new History();
 
     @Test
-    @Timeout(600)
+    @Timeout(1800)
     void killedAndPausedLeadersLoseNoAcknowledgedWriteAndShowNoStaleValue() {
         try (var cluster = TestCluster.start(processes, SHORT_LOG)) {
             try (var clients = RecordingClients.start(CLIENTS, cluster.endpoints(), KEYS, history)) {
@@ -50,6 +50,7 @@ class LeaderKillIT {
                 }
                 pauseLeader(cluster, clients);
                 awaitWrites(clients, start + RUN.toNanos());
+                awaitEnoughToProveSomething(clients);
                 clients.stop();
             }
             reportWhatWasDone(KeptPromises.check(cluster, history, KEYS));
@@ -91,7 +92,17 @@ class LeaderKillIT {
                 });
     }
 
-    /** Fails if there were too few operations to prove anything. */
+    private void awaitEnoughToProveSomething(RecordingClients clients) {
+        await().atMost(ServerProcess.PATIENCE).untilAsserted(() -> {
+            clients.requireRunning();
+            var operations = history.operations();
+            assertThat(count(operations, Action.Read.class, Outcome.Saw.class)).isGreaterThan(2 * WRITES_BETWEEN);
+            assertThat(count(operations, Action.Put.class, Outcome.Wrote.class)).isGreaterThan(2 * WRITES_BETWEEN);
+            assertThat(count(operations, Action.CompareAndSwap.class, Outcome.Wrote.class))
+                    .isGreaterThan(WRITES_BETWEEN / 2);
+        });
+    }
+
     private static void reportWhatWasDone(List<Operation> operations) {
         long reads = count(operations, Action.Read.class, Outcome.Saw.class);
         long puts = count(operations, Action.Put.class, Outcome.Wrote.class);
@@ -102,9 +113,6 @@ class LeaderKillIT {
                 "%d kills and a pause: %d reads, %d puts, %d swaps, %d refused swaps, %d writes of unknown outcome; longest %.1f"
                         + " s%n",
                 KILLS, reads, puts, swaps, refusedSwaps, unknown, longestSeconds(operations));
-        assertThat(reads).isGreaterThan(2 * WRITES_BETWEEN);
-        assertThat(puts).isGreaterThan(2 * WRITES_BETWEEN);
-        assertThat(swaps).isGreaterThan(WRITES_BETWEEN / 2);
     }
 
     private static long count(

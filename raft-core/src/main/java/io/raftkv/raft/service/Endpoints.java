@@ -36,7 +36,7 @@ final class Endpoints {
     private static final int WINDOW_BYTES = 1 << 20;
 
     /** How long an attempt may take. It doubles after each timeout, so that a slow request still gets its answer. */
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
+    static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
 
     /** A last attempt with less time would turn a clear refusal into an unknown outcome. */
     private static final Duration LEAST_PATIENCE = Duration.ofMillis(500);
@@ -63,6 +63,7 @@ final class Endpoints {
     private final long clusterId;
     private final PeerChannels connector;
     private final List<String> given;
+    private final long firstPatienceNanos;
     private final long maxPatienceNanos;
     private final boolean isPlaintext;
 
@@ -77,12 +78,12 @@ final class Endpoints {
     private List<String> known;
 
     private String current;
-    private long patienceNanos = FIRST_PATIENCE.toNanos();
+    private long patienceNanos;
     private long lastTimeout = System.nanoTime();
     private boolean isClosed;
 
     /** @throws IllegalArgumentException if there is no address, or one is invalid */
-    Endpoints(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout) {
+    Endpoints(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout, Duration firstPatience) {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("a client needs the address of at least one server");
         }
@@ -90,6 +91,8 @@ final class Endpoints {
         this.clusterId = clusterId;
         this.connector = new PeerChannels(security);
         this.given = each(addresses).toList();
+        this.firstPatienceNanos = firstPatience.toNanos();
+        this.patienceNanos = firstPatienceNanos;
         this.maxPatienceNanos = timeout.toNanos();
         this.isPlaintext = security instanceof PeerSecurity.Plaintext;
         this.known = given;
@@ -181,7 +184,7 @@ final class Endpoints {
         outages.remove(address);
         // Not at once, or quick requests would keep a slow one from ever getting enough time.
         if (System.nanoTime() - lastTimeout > maxPatienceNanos) {
-            patienceNanos = FIRST_PATIENCE.toNanos();
+            patienceNanos = firstPatienceNanos;
         }
         List<String> members = each(response.getAddressesMap().values())
                 .filter(Endpoints::isAddress)

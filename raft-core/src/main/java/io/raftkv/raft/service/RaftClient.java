@@ -58,10 +58,16 @@ public final class RaftClient implements AutoCloseable {
      * @throws IllegalArgumentException if an address is invalid, or a file of {@code security} cannot be used
      */
     public RaftClient(long clusterId, List<String> addresses, PeerSecurity security, Duration timeout) {
+        this(clusterId, addresses, security, timeout, Endpoints.FIRST_PATIENCE);
+    }
+
+    /** The same with another limit for the first attempt, for tests that count attempts. */
+    RaftClient(
+            long clusterId, List<String> addresses, PeerSecurity security, Duration timeout, Duration firstPatience) {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("timeout is " + timeout + ", but must be positive");
         }
-        this.endpoints = new Endpoints(clusterId, addresses, security, timeout);
+        this.endpoints = new Endpoints(clusterId, addresses, security, timeout, firstPatience);
         this.timeout = timeout;
         this.session = Session.withTimedAttempts(this::proposeOnce, timeout, Session.Clock.SYSTEM);
     }

@@ -105,10 +105,12 @@ class EndOfANodeTest {
 
     private void start(Duration requestTimeout) {
         var disk = NioDisk.open(directory);
-        var raft = RaftConfig.of(1, Configuration.of(new TreeMap<>(Map.of(1L, ""))));
+        var raft = RaftConfig.of(1, Configuration.of(new TreeMap<>(Map.of(1L, ""))))
+                .withTimers(requestTimeout, Duration.ofMillis(100));
         node = RaftNode.start(
                 RaftNodeConfig.of(7, raft).withRequests(1_000, requestTimeout),
-                new SystemEnvironment("test", disk, new NoNetwork()),
+                new SystemEnvironment("test", disk, new NoNetwork())
+                        .withHeadStart(raft.electionTimeout().multipliedBy(2)),
                 new InMemoryStateMachine<>(disk, new Gated(gate)),
                 registry);
     }

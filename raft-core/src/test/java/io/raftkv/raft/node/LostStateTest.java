@@ -70,10 +70,12 @@ class LostStateTest {
 
     private RaftNode<Long> start(StateMachine<Long> stateMachine) {
         var raft = RaftConfig.of(1, Configuration.of(new TreeMap<>(Map.of(1L, ""))))
+                .withTimers(Duration.ofMinutes(2), Duration.ofMillis(100))
                 .withRetainedEntries(0);
         return RaftNode.start(
                 RaftNodeConfig.of(7, raft).withPersistEvery(new RaftNodeConfig.PersistEvery(10, 1 << 20)),
-                new SystemEnvironment("test", NioDisk.open(directory), new NoNetwork()),
+                new SystemEnvironment("test", NioDisk.open(directory), new NoNetwork())
+                        .withHeadStart(raft.electionTimeout().multipliedBy(2)),
                 stateMachine,
                 new SimpleMeterRegistry());
     }

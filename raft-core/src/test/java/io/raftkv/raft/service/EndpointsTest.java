@@ -22,7 +22,8 @@ class EndpointsTest {
                     1,
                     List.of("127.0.0.1:" + silent.getLocalPort()),
                     new PeerSecurity.Plaintext(),
-                    Duration.ofMinutes(1));
+                    Duration.ofMinutes(1),
+                    Endpoints.FIRST_PATIENCE);
             try {
                 var attempt = endpoints.call(ClientRequest.newBuilder(), Duration.ZERO, Duration.ofMillis(millisLeft));
 

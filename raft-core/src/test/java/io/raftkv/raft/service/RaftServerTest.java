@@ -487,7 +487,7 @@ class RaftServerTest {
     }
 
     private RaftClient client(long cluster, long server) {
-        clients.add(new RaftClient(cluster, List.of(address(server)), security, PATIENCE));
+        clients.add(new RaftClient(cluster, List.of(address(server)), security, PATIENCE, PATIENCE));
         return clients.getLast();
     }
 

@@ -1,9 +1,12 @@
 package io.raftkv.benchmarks.compare.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.raftkv.benchmarks.compare.Measurement;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +16,10 @@ import org.junit.jupiter.api.Test;
 class LoadLoopTest {
 
     @Test
-    void closedLoopHasNeverMoreThanItsWindowOutstanding() throws InterruptedException {
+    void closedLoopHasNeverMoreThanItsWindowOutstanding() {
         try (var contender = new Delayed(Duration.ofMillis(2));
                 var load = new LoadLoop(contender)) {
-            var measurement = load.closed(8, 16, Duration.ofMillis(100));
+            var measurement = withProposals(() -> load.closed(8, 16, Duration.ofMillis(100)));
 
             assertThat(contender.mostOutstanding.get()).isBetween(1, 8);
             assertThat(measurement.p50()).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(2));
@@ -47,15 +50,22 @@ class LoadLoopTest {
     }
 
     @Test
-    void failedProposalIsAnErrorAndNoOperation() throws InterruptedException {
+    void failedProposalIsAnErrorAndNoOperation() {
         try (var contender = new Delayed(Duration.ZERO);
                 var load = new LoadLoop(contender)) {
             contender.fail = true;
-            var measurement = load.closed(1, 16, Duration.ofMillis(50));
+            var measurement = withProposals(() -> load.closed(1, 16, Duration.ofMillis(50)));
 
             assertThat(measurement.errors()).isPositive();
             assertThat(measurement.operations()).isZero();
         }
+    }
+
+    /** On a busy machine, a short run can be over before its first proposal. */
+    private static Measurement withProposals(Callable<Measurement> run) {
+        return await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(2))
+                .until(run, measured -> measured.operations() + measured.errors() > 0);
     }
 
     /** Responds after a delay. */

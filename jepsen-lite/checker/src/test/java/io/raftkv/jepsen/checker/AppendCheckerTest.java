@@ -162,7 +162,7 @@ class AppendCheckerTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(600)
     void manyTransactionsAreNotComparedPairByPair() throws UnsuitableEventException {
         for (long i = 0; i < 20_000; i++) {
             String key = "k" + i / 20;

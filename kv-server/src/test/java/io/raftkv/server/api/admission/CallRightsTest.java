@@ -37,6 +37,7 @@ import io.raftkv.raft.tls.SelfSigned;
 import io.raftkv.raft.tls.TlsOptions;
 import io.raftkv.raft.transport.PeerSecurity;
 import io.raftkv.server.KvServer;
+import io.raftkv.server.PatientClock;
 import io.raftkv.server.api.admission.ExpectedRights.Row;
 import io.raftkv.server.config.AuthSettings;
 import io.raftkv.server.config.ClientConnections;
@@ -153,36 +154,44 @@ class CallRightsTest {
         SERVER.write(directory.resolve("server.pem"), directory.resolve("server.key"));
         var accepted = new ClientSecurity.AcceptedClients(directory.resolve("ca.pem"), Optional.empty(), List.of());
         var peerUrls = List.of(new Url(Url.Scheme.HTTP, "127.0.0.1", ports.get(1)));
-        server = KvServer.start(new ServerConfig(
-                "n1",
-                directory.resolve("n1"),
-                new ServerConfig.Urls(clientUrls, clientUrls),
-                new ServerConfig.Urls(peerUrls, peerUrls),
-                new PeerSecurity.Plaintext(),
-                new ClientSecurity.Tls(
-                        directory.resolve("server.pem"),
-                        directory.resolve("server.key"),
-                        Optional.of(accepted),
-                        TlsOptions.DEFAULTS),
-                ClientConnections.DEFAULTS,
-                new InitialCluster(
-                        List.of(new InitialMember("n1", peerUrls.getFirst())), "token", ClusterStart.NEW, false),
-                new ServerTimers(Duration.ofMillis(20), Duration.ofMillis(200), Duration.ofMinutes(10)),
-                RequestLimits.DEFAULTS,
-                ServerConfig.LogKeeping.DEFAULTS,
-                List.of(),
-                LogLevel.INFO,
-                ServerConfig.FaultInjection.DISABLED,
-                ServerConfig.Upkeep.DEFAULTS,
-                new AuthSettings(
-                        TokenSettings.Simple.DEFAULT, BCrypt.MIN_COST, AuthSettings.CommonNames.IDENTIFY_USERS),
-                null,
-                RequestLogs.DEFAULTS,
-                KeyspaceSettings.DEFAULTS));
+        server = KvServer.start(
+                new ServerConfig(
+                        "n1",
+                        directory.resolve("n1"),
+                        new ServerConfig.Urls(clientUrls, clientUrls),
+                        new ServerConfig.Urls(peerUrls, peerUrls),
+                        new PeerSecurity.Plaintext(),
+                        new ClientSecurity.Tls(
+                                directory.resolve("server.pem"),
+                                directory.resolve("server.key"),
+                                Optional.of(accepted),
+                                TlsOptions.DEFAULTS),
+                        ClientConnections.DEFAULTS,
+                        new InitialCluster(
+                                List.of(new InitialMember("n1", peerUrls.getFirst())),
+                                "token",
+                                ClusterStart.NEW,
+                                false),
+                        new ServerTimers(Duration.ofMillis(50), Duration.ofMillis(500), Duration.ofMinutes(10)),
+                        RequestLimits.DEFAULTS,
+                        ServerConfig.LogKeeping.DEFAULTS,
+                        List.of(),
+                        LogLevel.INFO,
+                        ServerConfig.FaultInjection.DISABLED,
+                        ServerConfig.Upkeep.DEFAULTS,
+                        new AuthSettings(
+                                TokenSettings.Simple.DEFAULT, BCrypt.MIN_COST, AuthSettings.CommonNames.IDENTIFY_USERS),
+                        null,
+                        RequestLogs.DEFAULTS,
+                        KeyspaceSettings.DEFAULTS),
+                PatientClock.SHARED);
         connection = ManagedChannelBuilder.forAddress("127.0.0.1", ports.get(0))
                 .usePlaintext()
                 .build();
-        client = new KvClient(KvClientConfig.of("127.0.0.1:" + ports.get(0)).credentials("root", "p"));
+        client = new KvClient(KvClientConfig.of("127.0.0.1:" + ports.get(0))
+                .dialTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .credentials("root", "p"));
         root = client.auth();
         root.addRole("role");
         root.grantPermission("role", new Permission(Permission.Type.READWRITE, KeyRange.prefix("k")));

@@ -26,6 +26,7 @@ import io.raftkv.client.proto.etcdserverpb.LeaseGrpc;
 import io.raftkv.client.proto.etcdserverpb.PutRequest;
 import io.raftkv.client.proto.raftkv.BackupGrpc;
 import io.raftkv.server.KvServer;
+import io.raftkv.server.PatientClock;
 import io.raftkv.server.api.admission.ExpectedRights.Row;
 import io.raftkv.server.api.json.JsonPaths;
 import io.raftkv.server.api.route.ForwardingService;
@@ -311,7 +312,7 @@ class ChangedRightsIT {
         try (var threads = Executors.newCachedThreadPool()) {
             IntStream.of(members)
                     .mapToObj(member -> CompletableFuture.runAsync(
-                            () -> servers.put(member, KvServer.start(config(member))), threads))
+                            () -> servers.put(member, KvServer.start(config(member), PatientClock.SHARED)), threads))
                     .toList()
                     .forEach(CompletableFuture::join);
         }
