@@ -67,8 +67,9 @@ public record LinearizabilityChecker(Model<?> model, Limits limits) implements C
         if (!(verdict instanceof Linearizability.NotLinearizable violation)) {
             return verdict;
         }
-        // Finding the shortest prefix must not take much longer than the verdict did.
-        long nanos = Math.min(limits.time().toNanos(), Math.max(1_000_000_000L, 2 * (System.nanoTime() - begun)));
+        // Finding the shortest prefix must not take much longer than the verdict did, unless the limit is generous.
+        long least = Math.max(1_000_000_000L, limits.time().toNanos() / 60);
+        long nanos = Math.min(limits.time().toNanos(), Math.max(least, 2 * (System.nanoTime() - begun)));
         return shortest(history, violation, new Budget(limits.time(Duration.ofNanos(nanos))));
     }
 

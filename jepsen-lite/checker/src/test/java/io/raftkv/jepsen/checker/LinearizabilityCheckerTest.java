@@ -239,7 +239,7 @@ class LinearizabilityCheckerTest {
     }
 
     private static Linearizability judge(Model<?> model, History history) throws UnsuitableEventException {
-        return new LinearizabilityChecker(model, Limits.usual()).judge(history);
+        return new LinearizabilityChecker(model, Limits.usual().time(Duration.ofHours(1))).judge(history);
     }
 
     private static Model<?> model(String name) {

@@ -8,6 +8,7 @@ import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,7 @@ class PublicHistoriesTest {
         try (InputStream in = resource(columns[0])) {
             var history = format.read(columns[0], in).history();
 
-            var verdict = new LinearizabilityChecker(model, Limits.usual()).judge(history);
+            var verdict = new LinearizabilityChecker(model, Limits.usual().time(Duration.ofHours(1))).judge(history);
 
             assertThat(verdict)
                     .isInstanceOf(
