@@ -19,13 +19,17 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: raft-core/bin/explorer --print && kv-server/bin/cluster --help && kv-client/bin/kvctl --help
-      # The page in Chromium, which this machine has, and an example of each planted mistake.
+      - run: raft-core/bin/explorer --print && jepsen-lite/bin/jepsen-lite --help
+      # The pages in Chromium, which this machine has, and an example of each planted mistake.
       - run: >
           mvn -B -pl raft-core/explorer -am test -Draftkv.explorer.page=true
-          -Dtest='PageTest,ForeignRecordingsTest,LiveClusterTest,MistakesTest' -Dsurefire.failIfNoSpecifiedTests=false
+          -Dtest='PageTest,ForeignRecordingsTest,TesterPagesTest,MistakesTest' -Dsurefire.failIfNoSpecifiedTests=false
+      # A reader who stays at each breakpoint for longer than the peers' pings would allow.
+      - run: >
+          mvn -B -pl kv-server -am verify -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false
+          -Dit.test=FollowAPutIT -Dfailsafe.failIfNoSpecifiedTests=false -Draftkv.breakpoint.seconds=11
 
-  lessons:
+  recordings:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -35,10 +39,6 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # The page with the lessons in Chromium, which this machine has, at three widths.
-      - run: >
-          mvn -B -pl jepsen-lite -am test -Draftkv.lessons.page=true
-          -Dtest=PageInBrowserTest -Dsurefire.failIfNoSpecifiedTests=false
       # The check of recordings, on all scenarios, all planted mistakes and random runs.
       - run: >
           mvn -B -pl jepsen-lite -am test -Draftkv.trace.all=true

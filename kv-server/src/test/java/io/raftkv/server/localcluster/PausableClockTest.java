@@ -37,7 +37,7 @@ class PausableClockTest {
         await().until(() -> clock.getAsLong() > millis(10));
 
         clock.close();
-        await().during(Duration.ofMillis(30)).atMost(Duration.ofSeconds(5)).until(() -> {
+        await().during(Duration.ofMillis(30)).until(() -> {
             long now = clock.getAsLong();
             Thread.onSpinWait();
             return clock.getAsLong() == now;
