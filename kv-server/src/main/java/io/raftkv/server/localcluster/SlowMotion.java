@@ -82,7 +82,7 @@ final class SlowMotion implements AutoCloseable {
         var page = URI.create(server.clientUrl() + ClockPage.PATH + "?drift=" + (isSlow ? DRIFT_PARTS_PER_MILLION : 0));
         var request = HttpRequest.newBuilder(page).POST(HttpRequest.BodyPublishers.noBody());
         return client.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
-                .handle((answer, failure) -> failure == null && answer.statusCode() == 200 ? isSlow : !isSlow);
+                .handle((answer, failure) -> (failure == null && answer.statusCode() == 200) ? isSlow : !isSlow);
     }
 
     @Override
